@@ -4,6 +4,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,10 +25,12 @@ final class AuditEvent {
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
+    private final Instant time;
     private final Kind kind;
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    private AuditEvent(Kind kind) {
+    private AuditEvent(Instant time, Kind kind) {
+        this.time = time.truncatedTo(ChronoUnit.MILLIS);
         this.kind = kind;
     }
 
@@ -78,7 +81,7 @@ final class AuditEvent {
 
     /** @param time when it happened, by the wall clock */
     static AuditEvent of(Instant time, Kind kind) {
-        return new AuditEvent(kind).with("time", RFC_3339.format(time)).with("event", kind.word());
+        return new AuditEvent(time, kind).with("time", RFC_3339.format(time)).with("event", kind.word());
     }
 
     AuditEvent in(@Nullable NamespaceName namespace) {
@@ -110,6 +113,11 @@ final class AuditEvent {
 
     static String cut(String text) {
         return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "…";
+    }
+
+    /** Returns its time, as precise as its line has it. */
+    Instant time() {
+        return time;
     }
 
     Kind kind() {

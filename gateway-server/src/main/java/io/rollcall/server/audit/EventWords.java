@@ -3,7 +3,6 @@ package io.rollcall.server.audit;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.server.audit.AuditEvent.Kind;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +25,7 @@ final class EventWords {
         String reason = words.text("reason");
         return new GatewayEvent(
                 line,
-                Instant.parse(words.text("time")),
+                event.time(),
                 words.kind(),
                 words.text("namespace"),
                 words.what(),

@@ -67,7 +67,7 @@ final class UnforcedLines {
     }
 
     static void write(FileChannel to, String lines) throws IOException {
-        ByteBuffer bytes = StandardCharsets.US_ASCII.encode(lines);
+        ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.US_ASCII));
         while (bytes.hasRemaining()) {
             to.write(bytes);
         }

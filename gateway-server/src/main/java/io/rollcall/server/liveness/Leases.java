@@ -55,7 +55,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
     @Override
     public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
         long now = ticker.nanos();
-        Map<NodeId, Lease> leases = new ConcurrentHashMap<>();
+        Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
         long heardElsewhere = now + tenure.credit().toNanos();
         state.nodes().values().forEach(node -> update(leases, node, heardElsewhere, now));
         namespaces.put(namespace, new NamespaceLeases(leases, tenure, ticker, now));

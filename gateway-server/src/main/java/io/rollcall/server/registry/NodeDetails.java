@@ -89,8 +89,11 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
 
     /** Returns the size of metadata, capabilities and address, in UTF-8. */
     public int bytes() {
-        int words = capabilities.stream().mapToInt(NodeDetails::bytes).sum();
-        return bytes(host) + words + metadataBytes();
+        int bytes = bytes(host) + metadataBytes();
+        for (String capability : capabilities) {
+            bytes += bytes(capability);
+        }
+        return bytes;
     }
 
     /** Returns the approximate size in memory: the text and the overhead of each string. */
@@ -100,9 +103,11 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
 
     /** Returns the size of keys and values, in UTF-8. */
     public int metadataBytes() {
-        return metadata.entrySet().stream()
-                .mapToInt(entry -> bytes(entry.getKey()) + bytes(entry.getValue()))
-                .sum();
+        int bytes = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            bytes += bytes(entry.getKey()) + bytes(entry.getValue());
+        }
+        return bytes;
     }
 
     private static int bytes(String text) {

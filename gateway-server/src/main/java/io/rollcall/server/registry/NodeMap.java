@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
@@ -42,6 +43,22 @@ public final class NodeMap {
 
     public static NodeMap empty() {
         return EMPTY;
+    }
+
+    /**
+     * Returns the map of these nodes, without a copy for each of them.
+     *
+     * @param ascending by id, each id once
+     */
+    public static NodeMap of(List<Node> ascending) {
+        TreePMap<NodeId, Leaf> leaves = TreePMap.empty();
+        for (int first = 0; first < ascending.size(); first += Leaf.MOST) {
+            Node[] nodes = ascending
+                    .subList(first, Math.min(ascending.size(), first + Leaf.MOST))
+                    .toArray(Node[]::new);
+            leaves = leaves.plus(nodes[0].id(), new Leaf(nodes));
+        }
+        return new NodeMap(leaves, ascending.size());
     }
 
     /** Neighbours by id, at least one. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.store;
 
+import com.ethlo.time.ITU;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -170,23 +171,33 @@ public final class Row<T> {
 
     /** Returns the CRC-32C of table, key and body, which detects damage that SQLite's own checks miss. */
     public long checksum(String namespace, long key, String body) {
+        return checksum(namespace, key, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private long checksum(String namespace, long key, byte[] body) {
         CRC32C crc = new CRC32C();
         crc.update((table + " " + namespace + " " + key + " ").getBytes(StandardCharsets.UTF_8));
-        crc.update(body.getBytes(StandardCharsets.UTF_8));
+        crc.update(body);
         return crc.getValue();
     }
 
-    /** @throws IOException if the row is corrupt */
-    public T read(String namespace, long key, String body, long checksum) throws IOException {
-        String row = table + " " + key + " of " + namespace;
+    /**
+     * @param body in UTF-8
+     * @throws IOException if the row is corrupt
+     */
+    public T read(String namespace, long key, byte[] body, long checksum) throws IOException {
         if (checksum != checksum(namespace, key, body)) {
-            throw new IOException(row + " is not what was written");
+            throw new IOException(name(namespace, key) + " is not what was written");
         }
         try {
             return reader.readValue(body);
         } catch (JsonProcessingException e) {
-            throw new IOException(row + " cannot be read: " + e.getOriginalMessage(), e);
+            throw new IOException(name(namespace, key) + " cannot be read: " + e.getOriginalMessage(), e);
         }
+    }
+
+    private String name(String namespace, long key) {
+        return table + " " + key + " of " + namespace;
     }
 
     /** Writes a {@link NodeId} as a number. */
@@ -198,7 +209,7 @@ public final class Row<T> {
         abstract int value();
     }
 
-    /** ISO-8601, to the nanosecond. */
+    /** RFC 3339, to the nanosecond. The JDK's parser took a quarter of the time to load a store. */
     private static final class InstantText extends FromStringDeserializer<Instant> {
         private static final long serialVersionUID = 1;
 
@@ -209,7 +220,7 @@ public final class Row<T> {
         @Override
         protected Instant _deserialize(String text, DeserializationContext context) throws IOException {
             try {
-                return Instant.parse(text);
+                return ITU.parseDateTime(text).toInstant();
             } catch (DateTimeException e) {
                 return (Instant) context.handleWeirdStringValue(Instant.class, text, "%s", e.getMessage());
             }

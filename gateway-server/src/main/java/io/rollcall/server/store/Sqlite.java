@@ -27,6 +27,7 @@ final class Sqlite {
     static Connection connect(DatabaseFile file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.WAL);
+        config.setGetGeneratedKeys(false); // or the driver prepares and runs a query after each INSERT
         config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         config.setBusyTimeout(BUSY_MILLIS);
         return config.createConnection(file.url());

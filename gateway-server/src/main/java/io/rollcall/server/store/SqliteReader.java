@@ -43,7 +43,7 @@ final class SqliteReader {
             while (row.next()) {
                 int number = row.getInt(1);
                 String name = row.getString(2);
-                NamespaceBody body = Row.NAMESPACE.read(name, number, row.getString(3), row.getLong(4));
+                NamespaceBody body = Row.NAMESPACE.read(name, number, row.getBytes(3), row.getLong(4));
                 namespaces.put(new NamespaceName(name), read(number, name, body));
             }
         }
@@ -55,7 +55,8 @@ final class SqliteReader {
         forEach("SELECT id, body, checksum FROM node WHERE namespace = ? ORDER BY id", Row.NODE, number, name, nodes);
         Ended ended = new Ended();
         forEach("SELECT id, body, checksum FROM ended WHERE namespace = ?", Row.ENDED, number, name, ended);
-        Entries entries = new Entries(nodes.byId);
+        NodeMap byId = NodeMap.of(nodes.ascending);
+        Entries entries = new Entries(byId);
         forEach(
                 "SELECT revision, body, checksum FROM step WHERE namespace = ? ORDER BY revision",
                 Row.LOG_ENTRY,
@@ -75,7 +76,7 @@ final class SqliteReader {
                 body.revision(),
                 body.bootstrap(),
                 body.leader(),
-                nodes.byId,
+                byId,
                 ended.endedSessions,
                 Branches.of(started.oldestFirst));
         require(name, state.nodes().size() == body.nodes(), "has not as many nodes as were written");
@@ -101,10 +102,9 @@ final class SqliteReader {
             try (ResultSet result = statement.executeQuery()) {
                 while (result.next()) {
                     long key = result.getLong(1);
-                    require(
-                            name,
-                            sink.take(key, row.read(name, key, result.getString(2), result.getLong(3))),
-                            "has a row out of place: " + row.table() + " " + key);
+                    if (!sink.take(key, row.read(name, key, result.getBytes(2), result.getLong(3)))) {
+                        throw new IOException(name + " has a row out of place: " + row.table() + " " + key);
+                    }
                 }
             }
         }
@@ -122,12 +122,15 @@ final class SqliteReader {
     }
 
     private static final class Nodes implements Sink<Node> {
-        private NodeMap byId = NodeMap.empty();
+        private final List<Node> ascending = new ArrayList<>();
+        private long last;
 
         @Override
         public boolean take(long key, Node node) {
-            byId = byId.plus(node);
-            return node.id().value() == key;
+            boolean isInPlace = node.id().value() == key && key > last;
+            ascending.add(node);
+            last = key;
+            return isInPlace;
         }
     }
 

@@ -46,8 +46,16 @@ public final class SqliteStore implements RegistryStore {
     private final Supplier<AuditEnd> auditEnd;
     private @Nullable SqliteSession session;
 
+    /** What the check after a crash has read, until it is loaded or outdated. */
+    private @Nullable Map<NamespaceName, StoredNamespace> checked;
+
     private SqliteStore(
-            DatabaseFile file, SqliteSession session, String registryId, long branch, Supplier<AuditEnd> auditEnd)
+            DatabaseFile file,
+            SqliteSession session,
+            String registryId,
+            long branch,
+            Supplier<AuditEnd> auditEnd,
+            @Nullable Map<NamespaceName, StoredNamespace> checked)
             throws IOException {
         this.file = file;
         this.fileKey = file.key();
@@ -55,6 +63,7 @@ public final class SqliteStore implements RegistryStore {
         this.registryId = registryId;
         this.branch = branch;
         this.auditEnd = auditEnd;
+        this.checked = checked;
     }
 
     /**
@@ -93,9 +102,7 @@ public final class SqliteStore implements RegistryStore {
             if (file.isCopy()) {
                 new BackupAdoption(file, schema).adopt(random);
             }
-            if (!isNew) {
-                requireSound(file, schema);
-            }
+            Map<NamespaceName, StoredNamespace> checked = isNew ? null : requireSound(file, schema);
             Connection connection = Sqlite.connect(file);
             try {
                 int version = schema.upgrade(connection);
@@ -103,10 +110,11 @@ public final class SqliteStore implements RegistryStore {
                 SqliteSession session = new SqliteSession(connection);
                 if (version < Schema.WITH_BRANCHES) {
                     session.beginBranches(random);
+                    checked = null; // it lacks them
                 }
                 session.forgetForced(auditEnd.get());
                 log.info("{} {}, registry {}", isNew ? "made" : "opened", file.path(), registryId);
-                return new SqliteStore(file, session, registryId, RegistryIds.branch(random), auditEnd);
+                return new SqliteStore(file, session, registryId, RegistryIds.branch(random), auditEnd, checked);
             } catch (SQLException | IOException | RuntimeException | Error e) {
                 Sqlite.close(connection, e);
                 throw e;
@@ -139,14 +147,17 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    /** Checks without changing anything: closing a normal connection would checkpoint the log. */
-    private static void requireSound(DatabaseFile file, Schema schema) throws SQLException, IOException {
+    /**
+     * Checks without changing anything: closing a normal connection would checkpoint the log.
+     *
+     * @return all namespaces; null: they did not have to be read
+     */
+    private static @Nullable Map<NamespaceName, StoredNamespace> requireSound(DatabaseFile file, Schema schema)
+            throws SQLException, IOException {
         try (Connection connection = Sqlite.connectToLook(file)) {
             Sqlite.requireSound(file, connection);
             schema.requireKnown(connection);
-            if (file.hasLog()) {
-                read(file, connection); // otherwise the log may belong to another database
-            }
+            return file.hasLog() ? read(file, connection) : null; // the log may belong to another database
         }
     }
 
@@ -180,8 +191,10 @@ public final class SqliteStore implements RegistryStore {
 
     @Override
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
+        Map<NamespaceName, StoredNamespace> known = checked;
+        checked = null;
         try {
-            return read(file, session().connection());
+            return known != null ? known : read(file, session().connection());
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
@@ -189,6 +202,7 @@ public final class SqliteStore implements RegistryStore {
 
     @Override
     public void commit(List<NamespaceChanges> batch) throws IOException {
+        checked = null;
         AuditEnd end = auditEnd.get();
         attempt(usable -> usable.commit(batch, end));
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The persistent map of nodes, beside a map of the JDK.
@@ -65,6 +68,25 @@ class NodeMapTest {
             }
         }
         versions.forEach(Version::check);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 63, 64, 65, 200})
+    void aMapThatIsMadeAtOnce_findsEachNode_andTakesOthersInBetween(int count) {
+        List<Node> even =
+                IntStream.rangeClosed(1, count).mapToObj(i -> node(2 * i, 1)).toList();
+        NodeMap map = NodeMap.of(even);
+        new Version(map, even).check();
+        for (Node node : even) {
+            assertThat(map.get(node.id())).isSameAs(node);
+            map = map.plus(node(node.id().value() - 1, 1));
+        }
+        new Version(
+                        map,
+                        IntStream.rangeClosed(1, 2 * count)
+                                .mapToObj(id -> node(id, 1))
+                                .toList())
+                .check();
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.store.Row.LogEntryBody;
 import io.rollcall.server.store.Row.NamespaceBody;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,8 @@ class StoredFormatTest {
     void endedSessions() throws IOException {
         String text = Row.ENDED.write(new SessionEnd[] {ENDING});
         assertThat(text).isEqualTo("[" + ENDING_TEXT + "]");
-        assertThat(Row.ENDED.read("alpha", 7, text, Row.ENDED.checksum("alpha", 7, text)))
+        assertThat(Row.ENDED.read(
+                        "alpha", 7, text.getBytes(StandardCharsets.UTF_8), Row.ENDED.checksum("alpha", 7, text)))
                 .containsExactly(ENDING);
     }
 
@@ -123,13 +125,15 @@ class StoredFormatTest {
     void anotherRowsBody_isRefused() throws IOException {
         String body = Row.NODE.write(NODE);
         long checksum = Row.NODE.checksum("alpha", 7, body);
-        assertThatThrownBy(() -> Row.NODE.read("alpha", 8, body, checksum)).hasMessageContaining("node 8 of alpha");
-        assertThatThrownBy(() -> Row.NODE.read("beta", 7, body, checksum)).hasMessageContaining("node 7 of beta");
+        assertThatThrownBy(() -> Row.NODE.read("alpha", 8, body.getBytes(StandardCharsets.UTF_8), checksum))
+                .hasMessageContaining("node 8 of alpha");
+        assertThatThrownBy(() -> Row.NODE.read("beta", 7, body.getBytes(StandardCharsets.UTF_8), checksum))
+                .hasMessageContaining("node 7 of beta");
     }
 
     private static void refused(String body) {
         long checksum = Row.LOG_ENTRY.checksum("alpha", 9, body);
-        assertThatThrownBy(() -> Row.LOG_ENTRY.read("alpha", 9, body, checksum))
+        assertThatThrownBy(() -> Row.LOG_ENTRY.read("alpha", 9, body.getBytes(StandardCharsets.UTF_8), checksum))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("step 9 of alpha cannot be read");
     }
@@ -142,6 +146,7 @@ class StoredFormatTest {
 
     private static <T> void bothWays(Row<T> row, T value, String text) throws IOException {
         assertThat(row.write(value)).isEqualTo(text);
-        assertThat(row.read("alpha", 7, text, row.checksum("alpha", 7, text))).isEqualTo(value);
+        assertThat(row.read("alpha", 7, text.getBytes(StandardCharsets.UTF_8), row.checksum("alpha", 7, text)))
+                .isEqualTo(value);
     }
 }

@@ -19,10 +19,10 @@ final class Sealed {
 
     /** @throws IOException if the value is damaged */
     static <T> T read(Row<T> row, String namespace, long key, ByteString value) throws IOException {
-        String text = value.toStringUtf8();
+
         try {
-            long checksum = Long.parseLong(text.substring(0, CHECKSUM_DIGITS), 16);
-            return row.read(namespace, key, text.substring(CHECKSUM_DIGITS + 1), checksum);
+            long checksum = Long.parseLong(value.substring(0, CHECKSUM_DIGITS).toStringUtf8(), 16);
+            return row.read(namespace, key, value.substring(CHECKSUM_DIGITS + 1).toByteArray(), checksum);
         } catch (IndexOutOfBoundsException | NumberFormatException e) {
             throw new IOException("a value of " + namespace + " has no checksum", e);
         }

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
@@ -33,7 +34,7 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
 
     /** The rows of one namespace. */
     private static final class Rows {
-        private NodeMap nodes = NodeMap.empty();
+        private final List<Node> nodes = new ArrayList<>(); // by id, as their keys are
         private EndedSessions ended = EndedSessions.none();
     }
 
@@ -64,7 +65,7 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
             Rows rows = all.computeIfAbsent(key.namespace(), name -> new Rows());
             StoredNode stored = StoredNode.read(key.namespace(), key.id(), row.getValue());
             if (stored.node() != null) {
-                rows.nodes = rows.nodes.plus(stored.node());
+                rows.nodes.add(stored.node());
             }
             if (!stored.ended().isEmpty()) {
                 rows.ended = rows.ended.with(key.id(), stored.ended());
@@ -80,7 +81,12 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
                     + " were written; restore a snapshot of etcd that was whole, and run scripts/adopt-restore");
         }
         return NamespaceState.of(
-                last.revision(), last.bootstrap(), last.leader(), rows.nodes, rows.ended, Branches.of(last.branches()));
+                last.revision(),
+                last.bootstrap(),
+                last.leader(),
+                NodeMap.of(rows.nodes),
+                rows.ended,
+                Branches.of(last.branches()));
     }
 
     /** Takes a key with its value. */
