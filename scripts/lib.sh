@@ -218,10 +218,10 @@ use_shared_classes() {
   SHARED_CLASSES=(-Xshare:auto "-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
 }
 
-# make_command_classes MODULE MAIN ARGUMENT...: makes that archive by a command that ends by itself, unless there is one.
-# Where it fails, the command starts without. It is made from a list, for an archive made at exit has no classes of
-# Java 5, as picocli's are.
-make_command_classes() {
+# make_archive MODULE TRAINING...: makes that archive, unless there is one. TRAINING is a command that runs the module's
+# program once, and has it list its classes in $scratch/list: an archive made at exit would lack those of Java 5, as
+# picocli's are. Where that fails, the program starts without.
+make_archive() {
   local module=$1 archive
   shift
   archive=$(class_archive "$module") || return 0
@@ -231,51 +231,62 @@ make_command_classes() {
     is_of_these_jars "$module" "$archive" && exit 0 # somebody else has just made it
     scratch=$(mktemp -d "$archive.XXXXXX") || exit 0
     trap 'rm -rf "$scratch"' EXIT
-    touch "$scratch/began" # a jar that changes meanwhile is newer than the archive
-    java "-XX:DumpLoadedClassList=$scratch/list" -cp "$(class_path "$module")" "$@" >"$scratch/said" 2>&1 9<&- &&
-      java -Xshare:dump -XX:+UseG1GC -Xlog:disable "-XX:SharedClassListFile=$scratch/list" \
-        "-XX:SharedArchiveFile=$scratch/classes" -cp "$(class_path "$module")" >"$scratch/said" 2>&1 9<&- || exit 0
+    touch "$scratch/began" "$scratch/said" # a jar that changes meanwhile is newer than the archive
+    "$@" 9<&- &&
+      java "-XX:SharedArchiveFile=$scratch/classes" -Xshare:dump -XX:+UseG1GC -Xlog:disable \
+        "-XX:SharedClassListFile=$scratch/list" -cp "$(class_path "$module")" >"$scratch/said" 2>&1 9<&- || exit 0
     touch -r "$scratch/began" "$scratch/classes"
     rm -f "$ROOT/$module"/target/classes-*.jsa
     mv "$scratch/classes" "$archive" || true # in one step: a JVM that maps half an archive dies by SIGBUS
-  ) 9<"$ROOT/$module/pom.xml"
+  ) 9<"$ROOT/$module/target"
 }
 
-# make_shared_classes CONFIG: makes that archive by a gateway with this configuration, which is started and ended; unless
-# there is one. Costs about two starts, so it is for whoever starts many. Where it fails, gateways start without.
+# make_command_classes MODULE MAIN ARGUMENT...: makes the archive by a command that ends by itself.
+make_command_classes() {
+  make_archive "$1" train_command "$@"
+}
+
+train_command() {
+  java "-XX:DumpLoadedClassList=$scratch/list" -cp "$(class_path "$1")" "${@:2}" >"$scratch/said" 2>&1
+}
+
+# make_shared_classes CONFIG: makes the gateway's archive by one with this configuration, which is started and ended.
 make_shared_classes() {
-  local archive
-  archive=$(class_archive gateway-server) || return 0
-  is_of_these_jars gateway-server "$archive" && return
-  (
-    command -v flock >/dev/null && flock 9
-    is_of_these_jars gateway-server "$archive" && exit 0 # somebody else has just made it
-    scratch=$(mktemp -d "$archive.XXXXXX") || exit 0
-    trap 'rm -rf "$scratch"' EXIT
-    touch "$scratch/began" "$scratch/said" # a jar that changes meanwhile is newer than the archive
-    java "-XX:ArchiveClassesAtExit=$scratch/classes" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable \
-      -cp "$(gateway_class_path)" io.rollcall.server.Main \
-      --config "$1" --data-dir "$scratch/data" --port 0 --console-port 0 >"$scratch/said" 2>&1 9<&- &
-    gateway_pid=$!
-    for ((waited = 0; waited < 600; waited++)); do
-      if grep -q '^Gateway ready' "$scratch/said" || ! kill -0 "$gateway_pid" 2>/dev/null; then
-        break
-      fi
-      sleep 0.1
-    done
-    kill "$gateway_pid" 2>/dev/null || true
-    wait "$gateway_pid" || true
-    # One that did not start leaves an archive, too, with few classes in it.
-    if [[ ! -s $scratch/classes ]] || ! grep -q '^Gateway ready' "$scratch/said"; then
-      say "no archive of classes was made, so gateways start slower; the one that was to fill it said:"
-      cat "$scratch/said"
-      exit 0
+  make_archive gateway-server train_gateway "$1"
+}
+
+train_gateway() {
+  local pid waited
+  java "-XX:DumpLoadedClassList=$scratch/list" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(gateway_class_path)" \
+    io.rollcall.server.Main --config "$1" --data-dir "$scratch/data" --port 0 --console-port 0 >"$scratch/said" 2>&1 &
+  pid=$!
+  trap 'kill "$pid"; exit 1' INT TERM # a background process ignores Ctrl-C
+  for ((waited = 0; waited < 600; waited++)); do
+    if grep -q '^Gateway ready' "$scratch/said" || ! kill -0 "$pid" 2>/dev/null; then
+      break
     fi
-    touch -r "$scratch/began" "$scratch/classes"
-    rm -f "$ROOT"/gateway-server/target/classes-*.jsa
-    # In one step: a JVM that maps half an archive does not fall back, it dies by SIGBUS.
-    mv "$scratch/classes" "$archive" || true
-  ) 9<"$ROOT/gateway-server/target/rollcall-gateway-server.jar"
+    sleep 0.1
+  done
+  kill "$pid" 2>/dev/null || true
+  wait "$pid" || true
+  trap - INT TERM
+  grep -q '^Gateway ready' "$scratch/said" && return
+  say "no archive of classes was made, so gateways start slower; the one that was to fill it said:"
+  cat "$scratch/said"
+  return 1
+}
+
+# need_shared_classes: as use_shared_classes, but makes the gateway's archive first where it may write one.
+need_shared_classes() {
+  [[ ! -w $ROOT/gateway-server/target ]] || make_archive gateway-server train_throwaway_gateway
+  use_shared_classes
+}
+
+# A gateway with the user's configuration might join a real cluster.
+train_throwaway_gateway() {
+  say "archiving the gateway's classes, once for each build: it starts faster from now on"
+  "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null &&
+    train_gateway "$scratch/certs/gateway.yaml"
 }
 
 # run_with_etcd TASK FILE ARGUMENT...: runs a task on the registry in etcd, with the gateway's own options. FILE is empty for

@@ -38,8 +38,7 @@ final class GatewayProcess implements AutoCloseable {
 
     /** What {@code scripts/run} starts a gateway with. */
     private static final List<String> AS_SHIPPED = Stream.concat(
-                    SharedClasses.options().stream(),
-                    Stream.of("-XX:+ExitOnOutOfMemoryError", "--add-opens=java.base/java.nio=ALL-UNNAMED"))
+                    SharedClasses.options().stream(), Stream.of("@" + Checkout.path("gateway-server/jvm.options")))
             .toList();
 
     /** With the jars of an optional module, where its tests run. */

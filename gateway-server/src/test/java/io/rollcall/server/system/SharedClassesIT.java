@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SharedClassesIT {
     private static final Path TARGET = Path.of("target").toAbsolutePath();
-    private static final String FROM_THE_ARCHIVE = "source: shared objects file (top)";
+    private static final String FROM_THE_ARCHIVE = "source: shared objects file";
 
     @TempDir
     private Path root;
@@ -35,7 +35,7 @@ class SharedClassesIT {
     private Path target;
     private Path javaHome;
 
-    /** A root whose JDK only says what it was told, and leaves what {@code -XX:ArchiveClassesAtExit} asks for. */
+    /** A root whose JDK only says what it was told, and writes the file that its first option names. */
     @BeforeEach
     void aRoot() throws IOException {
         target = Files.createDirectories(root.resolve("gateway-server/target"));
@@ -54,6 +54,7 @@ class SharedClassesIT {
         Files.writeString(java, """
                 #!/bin/sh
                 trap 'echo classes >"${1#*=}"; exit' TERM EXIT
+                [ "$2" != -Xshare:dump ] || exit 0
                 CONFIG=$(echo "$*" | sed 's/.*--config \\([^ ]*\\).*/\\1/')
                 cat "$CONFIG" || exit 2
                 echo "Gateway ready: nodes localhost:1, console https://localhost:2"
@@ -119,7 +120,7 @@ class SharedClassesIT {
         }
         assertThat(Files.readAllLines(loaded))
                 .filteredOn(line -> line.contains(FROM_THE_ARCHIVE))
-                .hasSizeGreaterThan(3_000);
+                .hasSizeGreaterThan(5_000);
     }
 
     /** Half of one is not among them: a JVM that maps it dies, so it is never seen under that name. */
