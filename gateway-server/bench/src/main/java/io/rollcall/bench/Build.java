@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A build of the gateway.
@@ -17,11 +18,14 @@ import java.util.stream.Stream;
  * @param options of its JVM
  */
 record Build(String name, String classPath, List<String> options) {
-    /** Lets netty allocate past the JVM, as {@code scripts/run} does. */
-    private static final String OPEN_BUFFERS = "--add-opens=java.base/java.nio=ALL-UNNAMED";
+    /** The name of the one to compare with. */
+    static final String BASELINE = "baseline";
 
-    /** The one that the benchmarks were built with. */
-    static final Build THIS = new Build("gateway", System.getProperty("java.class.path"), List.of(OPEN_BUFFERS));
+    /** With which {@code scripts/run} starts it, from the root of a checkout; early builds have none. */
+    private static final String JVM_OPTIONS = "gateway-server/jvm.options";
+
+    /** The one that the benchmarks were built with; they run in the root of its checkout. */
+    static final Build THIS = new Build("gateway", System.getProperty("java.class.path"), List.of("@" + JVM_OPTIONS));
 
     /**
      * Returns the build of another checkout, to compare with, with the options that its own {@code scripts/run} sets.
@@ -34,9 +38,11 @@ record Build(String name, String classPath, List<String> options) {
         if (!Files.exists(jar)) {
             throw new IOException("there is no " + jar + "; build the gateway there first");
         }
-        boolean opensBuffers = Files.readString(checkout.resolve("scripts/run")).contains(OPEN_BUFFERS);
+        Path options = checkout.resolve(JVM_OPTIONS);
         return new Build(
-                "baseline", jar + ":" + target.resolve("lib") + "/*", opensBuffers ? List.of(OPEN_BUFFERS) : List.of());
+                BASELINE,
+                jar + ":" + target.resolve("lib") + "/*",
+                Files.exists(options) ? List.of("@" + options) : List.of());
     }
 
     /**
@@ -54,6 +60,11 @@ record Build(String name, String classPath, List<String> options) {
         }
     }
 
+    /** Returns this build, and the one to compare it with, if there is one. */
+    List<Build> and(@Nullable Build baseline) {
+        return baseline == null ? List.of(this) : List.of(this, baseline);
+    }
+
     /** Returns options of its gateway, with which nodes may change as often as they can. */
     List<String> unlimitedChanges() throws IOException {
         List<String> options = new ArrayList<>(List.of("--quota-changes", "10000000"));
@@ -65,12 +76,7 @@ record Build(String name, String classPath, List<String> options) {
 
     /** Whether its gateway knows an option; an older build may lack it, and what it sets. */
     private boolean knows(String option) throws IOException {
-        Process help = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        classPath,
-                        "io.rollcall.server.Main",
-                        "--help")
+        Process help = new ProcessBuilder(ServerProcess.JAVA, "-cp", classPath, "io.rollcall.server.Main", "--help")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (InputStream printed = help.getInputStream()) {

@@ -10,8 +10,6 @@ import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,9 +37,9 @@ final class Etcd implements Registrations.Registering {
     }
 
     static ServerProcess start(Path certs, Path dataDir) throws IOException {
-        int port = freePort();
+        int port = ServerProcess.freePort();
         String url = "https://localhost:" + port;
-        String peers = "http://127.0.0.1:" + freePort();
+        String peers = "http://127.0.0.1:" + ServerProcess.freePort();
         return ServerProcess.of(
                 List.of(
                         PROGRAM,
@@ -87,12 +85,6 @@ final class Etcd implements Registrations.Registering {
                 Optional.of(user.resolve("cert.pem")),
                 Optional.of(user.resolve("key.pem")),
                 Optional.empty());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

@@ -77,25 +77,12 @@ final class EtcdCalls {
     /** Returns the new values of the keys that have changed according to a message to a watcher. */
     static List<ByteString> changedValues(byte[] message) throws IOException {
         List<ByteString> values = new ArrayList<>();
-        for (ByteString event : parts(ByteString.copyFrom(message), 11)) {
-            for (ByteString keyValue : parts(event, 2)) {
-                values.addAll(parts(keyValue, 5));
+        for (ByteString event : RawMethod.parts(ByteString.copyFrom(message), 11)) {
+            for (ByteString keyValue : RawMethod.parts(event, 2)) {
+                values.addAll(RawMethod.parts(keyValue, 5));
             }
         }
         return values;
-    }
-
-    private static List<ByteString> parts(ByteString message, int field) throws IOException {
-        List<ByteString> parts = new ArrayList<>();
-        CodedInputStream fields = message.newCodedInput();
-        for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
-            if (WireFormat.getTagFieldNumber(tag) == field) {
-                parts.add(fields.readBytes());
-            } else {
-                fields.skipField(tag);
-            }
-        }
-        return parts;
     }
 
     private static ListenableFuture<byte[]> call(

@@ -13,6 +13,7 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.store.Backup;
+import io.rollcall.server.store.Row;
 import io.rollcall.server.store.SqliteStore;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
@@ -21,6 +22,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,26 +50,55 @@ final class FilledStore {
 
     private FilledStore() {}
 
-    /**
-     * Registers the nodes 1 to {@code nodes}.
-     *
-     * @return the bytes on disk, after everything was moved to the single database file
-     */
-    static long make(Path dataDir, int nodes) throws IOException {
-        NamespaceName namespace = new NamespaceName(Nodes.NAMESPACE);
+    /** Registers the nodes 1 to {@code nodes} in the usual namespace. */
+    static void make(Path dataDir, int nodes) throws IOException {
+        make(dataDir, List.of(Nodes.NAMESPACE), nodes);
+    }
+
+    /** Registers the nodes 1 to {@code nodes} in each namespace. */
+    static void make(Path dataDir, List<String> namespaces, int nodes) throws IOException {
         try (RegistryStore store = SqliteStore.open(dataDir, new SecureRandom())) {
-            NamespaceState state = NamespaceState.empty(Instant.now());
-            for (int first = 1; first <= nodes; first += BATCH) {
-                List<LogEntry> entries = new ArrayList<>(BATCH);
-                for (int id = first; id < Math.min(first + BATCH, nodes + 1); id++) {
-                    Change change = new Change.NodeChanged(node(id), Optional.empty());
-                    state = change.applyTo(state);
-                    entries.add(new LogEntry(change, state.bootstrap().epoch()));
-                }
-                store.commit(List.of(new NamespaceChanges(namespace, entries, state)));
+            for (String namespace : namespaces) {
+                register(store, new NamespaceName(namespace), nodes);
             }
         }
-        return Files.size(dataDir.resolve(SqliteStore.FILE));
+    }
+
+    private static void register(RegistryStore store, NamespaceName namespace, int nodes) throws IOException {
+        NamespaceState state = NamespaceState.empty(Instant.now());
+        for (int first = 1; first <= nodes; first += BATCH) {
+            List<LogEntry> entries = new ArrayList<>(BATCH);
+            for (int id = first; id < Math.min(first + BATCH, nodes + 1); id++) {
+                Change change = new Change.NodeChanged(node(id), Optional.empty());
+                state = change.applyTo(state);
+                entries.add(new LogEntry(change, state.bootstrap().epoch()));
+            }
+            store.commit(List.of(new NamespaceChanges(namespace, entries, state)));
+        }
+    }
+
+    /** Returns a new data directory with a copy of the usual namespace in the first schema, which every build reads. */
+    static Path forAnyBuild(Path dataDir, Path scratch) throws IOException {
+        Path copy = Files.createTempDirectory(scratch, "filled");
+        Path file = Files.copy(dataDir.resolve(SqliteStore.FILE), copy.resolve(SqliteStore.FILE));
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file.toUri());
+                Statement statement = connection.createStatement();
+                PreparedStatement update = connection.prepareStatement("UPDATE namespace SET body = ?, checksum = ?")) {
+            statement.executeUpdate(
+                    "DROP TABLE branch; DROP TABLE audit_head; DROP TABLE audit_lines; PRAGMA user_version = 1");
+            ResultSet row = statement.executeQuery("SELECT number, json_remove(body, '$.branches') FROM namespace");
+            if (row.next()) {
+                update.setString(1, row.getString(2));
+                update.setLong(
+                        2,
+                        new Row<>("namespace", Object.class)
+                                .checksum(Nodes.NAMESPACE, row.getInt(1), row.getString(2)));
+                update.executeUpdate();
+            }
+        } catch (SQLException e) {
+            throw new IOException("the store cannot be written in the first schema", e);
+        }
+        return copy;
     }
 
     /** Copies the registry on disk into an empty etcd. */

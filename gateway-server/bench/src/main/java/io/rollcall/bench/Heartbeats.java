@@ -1,9 +1,11 @@
 package io.rollcall.bench;
 
+import com.google.common.io.Closer;
 import io.grpc.ManagedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,18 +15,15 @@ import org.jspecify.annotations.Nullable;
  * Measures heartbeats, as calls and on streams, against a ceiling and the baseline.
  *
  * <p>What the JIT compiles differs from process to process and scatters the figure by a fifth, so the processes are
- * started anew many times, with few rounds each.
+ * started anew several times.
  */
 final class Heartbeats {
-    private static final int STARTS = 12;
-    private static final int ROUNDS_A_START = 2;
+    private static final int STARTS = 4;
+    private static final int ROUNDS_A_START = 6;
     private static final int HEARTBEAT_BYTES = 18;
 
-    /** Less than elsewhere, for there are many starts. */
-    private static final Duration MOST_WARM_UP = Duration.ofSeconds(20);
-
-    private static final Duration WARM_UP = Duration.ofSeconds(1);
-    private static final Duration TIME = Duration.ofSeconds(4);
+    private static final Duration WARM_UP = Duration.ofMillis(300);
+    private static final Duration TIME = Duration.ofSeconds(2);
 
     /** Ways to send heartbeats. */
     private enum Way {
@@ -46,6 +45,11 @@ final class Heartbeats {
             this.connections = connections;
             this.inFlight = inFlight;
             this.target = target;
+        }
+
+        /** Calls come first, and have most of the code compiled for the other ways, too. */
+        Duration mostWarmUp() {
+            return Duration.ofSeconds(this == CALLS ? 60 : 10);
         }
 
         Load load(Nodes nodes) {
@@ -76,40 +80,45 @@ final class Heartbeats {
                 "ratio to the ceiling",
                 "target",
                 "ratio to the baseline (1.03)");
-        for (Way way : Way.values()) {
-            Comparison comparison = new Comparison();
-            for (int start = 0; start < STARTS; start++) {
-                compare(way, comparison);
-            }
-            table.row(
-                    way.title,
-                    comparison.median(Build.THIS.name()),
-                    comparison.median("ceiling"),
-                    comparison.ratio(Build.THIS.name(), "ceiling"),
-                    way.target,
-                    baseline == null ? "" : comparison.ratio(Build.THIS.name(), "baseline"));
+        Map<Way, Comparison> comparisons = new EnumMap<>(Way.class);
+        for (int start = 0; start < STARTS; start++) {
+            compare(comparisons);
         }
+        comparisons.forEach((way, comparison) -> table.row(
+                way.title,
+                comparison.median(Build.THIS.name()),
+                comparison.median("ceiling"),
+                comparison.ratio(Build.THIS.name(), "ceiling"),
+                way.target,
+                baseline == null ? "" : comparison.ratio(Build.THIS.name(), Build.BASELINE)));
         return table;
     }
 
-    private void compare(Way way, Comparison comparison) throws Exception {
-        Map<String, ServerProcess> started = new LinkedHashMap<>();
-        Map<String, Nodes> nodes = new LinkedHashMap<>();
-        try {
-            started.put(Build.THIS.name(), gateway(Build.THIS));
-            started.put("ceiling", ServerProcess.ceiling(certs, HEARTBEAT_BYTES));
-            if (baseline != null) {
-                started.put("baseline", gateway(baseline));
+    /** Starts all servers, and measures each way with them. */
+    private void compare(Map<Way, Comparison> comparisons) throws Exception {
+        Map<String, ServerProcess> servers = new LinkedHashMap<>();
+        try (Closer closer = Closer.create()) {
+            servers.put("ceiling", closer.register(ServerProcess.ceiling(certs, HEARTBEAT_BYTES)));
+            for (Build build : Build.THIS.and(baseline)) {
+                servers.put(build.name(), closer.register(gateway(build)));
             }
-            Map<String, Comparison.Figure> figures = new LinkedHashMap<>();
-            for (Map.Entry<String, ServerProcess> server : started.entrySet()) {
-                Nodes callers = new Nodes(certs, server.getValue().port(), way.connections);
-                nodes.put(server.getKey(), callers);
+            for (Way way : Way.values()) {
+                compare(way, servers, comparisons.computeIfAbsent(way, first -> new Comparison()));
+            }
+        }
+    }
+
+    private void compare(Way way, Map<String, ServerProcess> servers, Comparison comparison) throws Exception {
+        Map<String, Comparison.Figure> figures = new LinkedHashMap<>();
+        try (Closer closer = Closer.create()) {
+            for (Map.Entry<String, ServerProcess> server : servers.entrySet()) {
+                Nodes callers =
+                        closer.register(new Nodes(certs, server.getValue().port(), way.connections));
                 if (!server.getKey().equals("ceiling")) {
                     callers.register();
                 }
                 try (Load load = way.load(callers)) {
-                    WarmUp.run(server.getValue(), load::run, MOST_WARM_UP);
+                    WarmUp.run(server.getValue(), load::run, way.mostWarmUp());
                 }
                 figures.put(server.getKey(), () -> {
                     try (Load load = way.load(callers)) {
@@ -120,17 +129,11 @@ final class Heartbeats {
             for (int round = 0; round < ROUNDS_A_START; round++) {
                 comparison.round(figures);
             }
-        } finally {
-            for (Nodes callers : nodes.values()) {
-                callers.close();
-            }
-            for (ServerProcess server : started.values()) {
-                server.close();
-            }
         }
     }
 
     private ServerProcess gateway(Build build) throws Exception {
-        return ServerProcess.gateway(build, certs, Files.createTempDirectory(scratch, "heartbeats"), List.of());
+        return ServerProcess.gateway(
+                build, certs, Files.createTempDirectory(scratch, "heartbeats"), Nodes.MAY_BE_SILENT);
     }
 }

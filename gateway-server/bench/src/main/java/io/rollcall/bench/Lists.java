@@ -28,7 +28,7 @@ final class Lists {
     private static final int CONNECTIONS = 4;
     private static final int IN_FLIGHT = 4;
     private static final Duration WARM_UP = Duration.ofSeconds(1);
-    private static final Duration TIME = Duration.ofSeconds(5);
+    private static final Duration TIME = Duration.ofSeconds(2);
 
     /**
      * A list.
@@ -64,7 +64,8 @@ final class Lists {
     private static final List<Case> CASES = List.of(
             new Case(GET_NODES, connection -> new byte[0], 1_000, 1.5),
             new Case(GET_NODES, connection -> new byte[0], 10_000, 1.6),
-            new Case(REGISTER_NODE, Nodes::repeated, 1_000, 1.5));
+            new Case(REGISTER_NODE, Nodes::repeated, 1_000, 1.5),
+            new Case(REGISTER_NODE, Nodes::repeated, 10_000, 1.6));
 
     private final Path certs;
     private final Path scratch;
@@ -99,8 +100,7 @@ final class Lists {
         try {
             Gateway ours = new Gateway(Build.THIS, list.nodes);
             gateways.put(Build.THIS.name(), ours);
-            // The store's format is this build's, so the baseline's nodes are registered over the network.
-            if (baseline != null && list.nodes == Nodes.MOST) {
+            if (baseline != null) {
                 gateways.put(baseline.name(), new Gateway(baseline, list.nodes));
             }
             int bytes = ours.replyBytes(list);
@@ -129,7 +129,7 @@ final class Lists {
                         comparison.median("ceiling"),
                         comparison.ratio(Build.THIS.name(), "ceiling"),
                         list.target,
-                        gateways.size() == 1 ? "" : comparison.ratio("baseline", "ceiling"));
+                        gateways.size() == 1 ? "" : comparison.ratio(Build.BASELINE, "ceiling"));
             }
         } finally {
             for (Gateway gateway : gateways.values()) {
@@ -146,10 +146,9 @@ final class Lists {
         private final ScheduledExecutorService changes = Executors.newSingleThreadScheduledExecutor();
 
         Gateway(Build build, int count) throws IOException, InterruptedException {
-            Path dataDir = Files.createTempDirectory(scratch, "lists");
-            if (count > Nodes.MOST) {
-                FilledStore.make(dataDir, count);
-            }
+            Path filled = Files.createTempDirectory(scratch, "lists");
+            FilledStore.make(filled, count);
+            Path dataDir = FilledStore.forAnyBuild(filled, scratch);
             List<String> options = new ArrayList<>(Nodes.MAY_BE_SILENT);
             options.addAll(build.unlimitedChanges());
             options.addAll(List.of("--quota-nodes", "100000", "--quota-reads", "10000000", "--quota-unread", "1GiB"));

@@ -55,12 +55,14 @@ public final class Main {
         benchmarks.put("lists", new Lists(certs, scratch, baseline)::measure);
         benchmarks.put("targets", new Targets(certs, scratch)::measure);
         benchmarks.put("watches", new Watches(certs, scratch, baseline)::measure);
+        benchmarks.put("snapshots", new Snapshots(certs, scratch, baseline)::measure);
         benchmarks.put("console", new ConsoleViewers(certs, scratch, baseline)::measure);
         benchmarks.put("xds", new XdsPushes(certs, scratch)::measure);
         benchmarks.put("floods", new Floods(certs, scratch)::measure);
-        benchmarks.put("memory", new Memory(certs, scratch)::measure);
+        benchmarks.put("memory", new Memory(certs, scratch, baseline)::measure);
+        benchmarks.put("audit", new AuditSize(certs, scratch, baseline)::measure);
         benchmarks.put("growth", new Growth(certs, scratch)::measure);
-        benchmarks.put("starts", new Starts(certs, scratch)::measure);
+        benchmarks.put("starts", new Starts(Build.withArchive(checkout), certs, scratch, baseline)::measure);
         benchmarks.put("restarts", new Restarts(Build.withArchive(checkout), certs, scratch, baseline)::measure);
         if (!arguments[3].equals(ALL)) {
             benchmarks.keySet().retainAll(List.of(arguments[3]));

@@ -12,8 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Measures the live heap that a registered node takes, after one list of all, and an idle connection, beside the ceiling's. */
+/** Measures the live heap that a registered node takes, after one list of all, and an idle connection, beside the baseline, the ceiling and ZooKeeper. */
 final class Memory {
     private static final int[] NODES = {100_000, 1_000_000};
     private static final int PAGE = 10_000;
@@ -24,10 +25,12 @@ final class Memory {
     private static final MethodDescriptor<byte[], Integer> HEALTH_CHECK =
             RawMethod.of("GatewayService/HealthCheck", RawMethod.LENGTH);
 
+    private final List<Build> builds;
     private final Path certs;
     private final Path scratch;
 
-    Memory(Path certs, Path scratch) {
+    Memory(Path certs, Path scratch, @Nullable Build baseline) {
+        this.builds = Build.THIS.and(baseline);
         this.certs = certs;
         this.scratch = scratch;
     }
@@ -37,23 +40,44 @@ final class Memory {
                 "Live heap, after a full collection; a node has two capabilities and three entries of metadata, its encoded"
                         + " entry included",
                 "of",
+                "server",
                 "number",
                 "bytes each",
                 "target");
-        long empty = afterAList(0);
-        for (int nodes : NODES) {
-            table.row("registered nodes", nodes, (afterAList(nodes) - empty) / nodes, "460");
+        measureNodes(table);
+        for (Build build : builds) {
+            table.row("idle connections", build.name(), Nodes.MOST, connection(build), "10,000");
         }
-        table.row("idle connections", Nodes.MOST, connection(), "10,000");
-        return table.row("idle connections of the ceiling", Nodes.MOST, ceilingsConnection(), "");
+        return table.row("idle connections", "ceiling", Nodes.MOST, ceilingsConnection());
     }
 
-    private long afterAList(int nodes) throws IOException, InterruptedException {
-        Path dataDir = Files.createTempDirectory(scratch, "memory");
-        if (nodes > 0) {
-            FilledStore.make(dataDir, nodes);
+    private void measureNodes(Table table) throws IOException, InterruptedException {
+        Path empty = filled(0);
+        for (int nodes : NODES) {
+            Path filled = filled(nodes);
+            for (Build build : builds) {
+                long bytes = afterAList(build, filled, nodes) - afterAList(build, empty, 0);
+                table.row("registered nodes", build.name(), nodes, bytes / nodes, "460");
+            }
         }
-        try (ServerProcess gateway = ServerProcess.gateway(certs, dataDir, FilledStore.OPTIONS);
+        table.row(
+                "registered nodes",
+                "ZooKeeper",
+                NODES[0],
+                ZooKeeper.isInstalled()
+                        ? ZooKeeper.bytesOfANode(Files.createTempDirectory(scratch, "zookeeper"), NODES[0])
+                        : "not installed");
+    }
+
+    private Path filled(int nodes) throws IOException {
+        Path dataDir = Files.createTempDirectory(scratch, "memory");
+        FilledStore.make(dataDir, nodes);
+        return dataDir;
+    }
+
+    private long afterAList(Build build, Path filled, int nodes) throws IOException, InterruptedException {
+        Path dataDir = FilledStore.forAnyBuild(filled, scratch);
+        try (ServerProcess gateway = ServerProcess.gateway(build, certs, dataDir, FilledStore.OPTIONS);
                 Nodes caller = new Nodes(certs, gateway.port(), 1)) {
             GatewayServiceBlockingStub stub =
                     GatewayServiceGrpc.newBlockingStub(caller.channels().get(0));
@@ -74,9 +98,9 @@ final class Memory {
         }
     }
 
-    private long connection() throws IOException, InterruptedException {
+    private long connection(Build build) throws IOException, InterruptedException {
         Path dataDir = Files.createTempDirectory(scratch, "memory");
-        try (ServerProcess gateway = ServerProcess.gateway(certs, dataDir, List.of())) {
+        try (ServerProcess gateway = ServerProcess.gateway(build, certs, dataDir, List.of())) {
             return connection(gateway);
         }
     }

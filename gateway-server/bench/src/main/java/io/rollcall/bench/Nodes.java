@@ -5,6 +5,7 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceFutureStub;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.RegisterNodeRequest;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Nodes 1 to n of the namespace {@value #NAMESPACE}, each with its own connection and credentials. */
-final class Nodes implements AutoCloseable {
+final class Nodes implements Closeable {
     static final String NAMESPACE = "bench";
 
     /** As many as are registered, unless a benchmark says otherwise; twice as many have certificates. */

@@ -48,7 +48,7 @@ final class PeerHeartbeats {
                 "etcd's keep-alive µs",
                 "ratio to it (0.33)");
         if (!Etcd.isInstalled()) {
-            return table.row("etcd", "not installed", "", "", "", "");
+            return table.row("etcd", "not installed");
         }
         try (ServerProcess etcd = Etcd.start(certs, Files.createTempDirectory(scratch, "etcd"))) {
             List<String> options = options(etcd);
@@ -83,7 +83,7 @@ final class PeerHeartbeats {
                             comparison.ratio(PASSED, ETCD));
                 }
                 double added = medianMillis(there) - medianMillis(here);
-                table.row("one by one, ms more (3)", added, "", "", "", "");
+                table.row("one by one, ms more (3)", added);
             }
         }
         return table;

@@ -1,5 +1,8 @@
 package io.rollcall.bench;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -10,6 +13,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Methods whose messages are bytes: neither side of a measurement spends time on encoding. */
 final class RawMethod {
@@ -65,7 +70,7 @@ final class RawMethod {
     }
 
     static boolean streams(String name) {
-        return name.endsWith("KeepAlive") || name.endsWith("/Watch") || name.endsWith("/StreamAggregatedResources");
+        return name.endsWith("KeepAlive") || name.contains("/Watch") || name.endsWith("/StreamAggregatedResources");
     }
 
     static <R> MethodDescriptor<byte[], R> of(String name, Marshaller<R> replies) {
@@ -75,5 +80,19 @@ final class RawMethod {
                 .setRequestMarshaller(BYTES)
                 .setResponseMarshaller(replies)
                 .build();
+    }
+
+    /** Returns the values of a length-delimited field, unparsed. */
+    static List<ByteString> parts(ByteString message, int field) throws IOException {
+        List<ByteString> parts = new ArrayList<>();
+        CodedInputStream fields = message.newCodedInput();
+        for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
+            if (WireFormat.getTagFieldNumber(tag) == field) {
+                parts.add(fields.readBytes());
+            } else {
+                fields.skipField(tag);
+            }
+        }
+        return parts;
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Registrations {
     private static final int ROUNDS = 8;
-    private static final Duration TIME = Duration.ofSeconds(4);
+    private static final Duration TIME = Duration.ofSeconds(2);
     static final String OURS = "gateway";
     static final String ETCD = "etcd";
     private static final String IN_MEMORY = "gateway, in memory";
@@ -98,7 +98,7 @@ final class Registrations {
             }
         }
         if (!Etcd.isInstalled()) {
-            table.row(ETCD, "not installed", "", "", "", "", "");
+            table.row(ETCD, "not installed");
         }
         return table;
     }
@@ -119,7 +119,7 @@ final class Registrations {
     private void start(Map<String, Peer> peers) throws Exception {
         peers.put(OURS, gateway(Build.THIS, "sqlite"));
         if (baseline != null) {
-            peers.put("baseline", gateway(baseline, "sqlite"));
+            peers.put(Build.BASELINE, gateway(baseline, "sqlite"));
         }
         if (Etcd.isInstalled()) {
             ServerProcess etcd = Etcd.start(certs, Files.createTempDirectory(scratch, "etcd"));
@@ -142,9 +142,9 @@ final class Registrations {
         Comparison cpu = new Comparison();
         Map<String, Comparison.Figure> figures = new LinkedHashMap<>();
         peers.forEach((name, peer) -> figures.put(name, () -> {
-            long before = peer.server.cpuMicros();
+            long before = peer.server.workMicros();
             Run run = run(peer, crowd.nodes, TIME);
-            cpu.add(name, (double) (peer.server.cpuMicros() - before) / run.acknowledged());
+            cpu.add(name, (double) (peer.server.workMicros() - before) / run.acknowledged());
             return run.perSecond();
         }));
         for (int round = 0; round < ROUNDS; round++) {

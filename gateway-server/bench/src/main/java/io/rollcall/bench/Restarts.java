@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * first acknowledgement of the last of them, who have their sessions still.
  */
 final class Restarts {
+    private static final int NODES = 2_000;
     private static final int ROUNDS = 4;
     private static final int MOST_SECONDS = 120;
 
@@ -40,7 +41,7 @@ final class Restarts {
 
     Table measure() throws Exception {
         Table table = new Table(
-                "kill -9 with " + Nodes.MOST + " nodes on KeepAlive, and a start as scripts/run does it; medians of "
+                "kill -9 with " + NODES + " nodes on KeepAlive, and a start as scripts/run does it; medians of "
                         + ROUNDS + " rounds, and of their ratios with their range",
                 "",
                 "gateway s",
@@ -72,8 +73,8 @@ final class Restarts {
     /** Returns the seconds until all are back. */
     private double outage(Build measured, Comparison ready) throws Exception {
         Path dataDir = Files.createTempDirectory(scratch, "restarts");
-        ServerProcess gateway = ServerProcess.gateway(measured, certs, dataDir, List.of());
-        try (Nodes nodes = new Nodes(certs, gateway.port(), Nodes.MOST)) {
+        ServerProcess gateway = ServerProcess.gateway(measured, certs, dataDir, measured.unlimitedChanges());
+        try (Nodes nodes = new Nodes(certs, gateway.port(), NODES)) {
             nodes.register();
             List<ManagedChannel> channels = nodes.channels();
             acknowledged(channels).await();

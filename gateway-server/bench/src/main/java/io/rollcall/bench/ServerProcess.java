@@ -1,10 +1,12 @@
 package io.rollcall.bench;
 
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +26,10 @@ import java.util.regex.Pattern;
  * CeilingServer}, or another one to compare with. Those in Java get the same JVM options. Closing it ends the process,
  * by its pid.
  */
-final class ServerProcess implements AutoCloseable {
+final class ServerProcess implements Closeable {
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final long CLOCK_TICKS = 100; // USER_HZ is 100 on Linux, regardless of the kernel's tick rate
 
     /** The names of the JIT compiler's threads; Linux keeps 15 characters. */
@@ -51,7 +56,7 @@ final class ServerProcess implements AutoCloseable {
     private static ServerProcess java(String ready, Build build, String main, List<String> arguments)
             throws IOException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JAVA);
         command.addAll(build.options());
         command.add("-XX:+ExitOnOutOfMemoryError");
         command.add("-XX:-UseDynamicNumberOfCompilerThreads"); // what a thread took is not known once it has ended
@@ -129,6 +134,12 @@ final class ServerProcess implements AutoCloseable {
         return new ServerProcess(command, started -> awaitPort(started, port));
     }
 
+    static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
     private static String awaitPort(Process process, int port) throws IOException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (process.isAlive() && System.nanoTime() < end) {
@@ -199,12 +210,17 @@ final class ServerProcess implements AutoCloseable {
     private static long withoutCompiler(List<ServerProcess> servers) throws IOException {
         long micros = 0;
         for (ServerProcess server : servers) {
-            micros += server.cpuMicros() - server.compilerMicros();
+            micros += server.workMicros();
         }
         return micros;
     }
 
-    /** Returns the part of that time that its JVM's compiler took; 0: it has none. */
+    /** Returns its processor time without that of its JIT compiler, in microseconds. */
+    long workMicros() throws IOException {
+        return cpuMicros() - compilerMicros();
+    }
+
+    /** Returns the processor time that its JVM's compiler took; 0: it has none. */
     long compilerMicros() throws IOException {
         long micros = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(proc().resolve("task"))) {
@@ -231,16 +247,6 @@ final class ServerProcess implements AutoCloseable {
         String stat = Files.readString(directory.resolve("stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * 1_000_000 / CLOCK_TICKS;
-    }
-
-    /** Returns its resident memory, in bytes. */
-    long residentBytes() throws IOException {
-        for (String line : Files.readAllLines(proc().resolve("status"))) {
-            if (line.startsWith("VmRSS:")) {
-                return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
-            }
-        }
-        throw new IOException("no VmRSS of process " + process.pid());
     }
 
     /** Returns the bytes of its heap that are in use after full collections. */

@@ -3,74 +3,100 @@ package io.rollcall.bench;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the time from the start of a gateway's JVM until it is ready, and the size of its store, for a number of
- * registered nodes: on disk, and in an etcd of one member.
+ * Measures a start, from that of the JVM until the gateway is ready, for a number of registered nodes: on disk beside the
+ * baseline, and in an etcd of one member.
  */
 final class Starts {
-    private static final int[] NODES = {1_000, 100_000, 1_000_000};
-    private static final int REPEATED = 3;
+    private static final String ON_ETCD = "gateway, on etcd";
 
+    /** @param target of the ratios to the baseline */
+    private record Case(int nodes, int rounds, double target) {}
+
+    private static final List<Case> CASES =
+            List.of(new Case(0, 8, 0.5), new Case(100_000, 6, 0.5), new Case(1_000_000, 3, 0.6));
+
+    private final List<Build> builds;
     private final Path certs;
     private final Path scratch;
 
     /** @param scratch the directory of the gateways' files */
-    Starts(Path certs, Path scratch) {
+    Starts(Build build, Path certs, Path scratch, @Nullable Build baseline) {
+        this.builds = build.and(baseline);
         this.certs = certs;
         this.scratch = scratch;
     }
 
     Table measure() throws Exception {
         Table table = new Table(
-                "Start with nodes registered before (written through the store port); median of " + REPEATED,
-                "store",
+                "Starts as scripts/run does them; medians of the rounds, and of their ratios with their range",
+                "server",
                 "nodes",
+                "rounds",
                 "until ready s",
                 "CPU s",
-                "store MiB",
-                "bytes per node",
-                "resident MiB");
-        for (int nodes : NODES) {
+                "gateway's time to it",
+                "gateway's CPU to it",
+                "target");
+        for (Case start : CASES) {
+            measure(start, table);
+        }
+        return Etcd.isInstalled() ? table : table.row(ON_ETCD, "not installed");
+    }
+
+    private void measure(Case start, Table table) throws Exception {
+        Path filled = Files.createTempDirectory(scratch, "starts");
+        FilledStore.make(filled, start.nodes);
+        Map<String, Callable<ServerProcess>> servers = new LinkedHashMap<>();
+        for (Build build : builds) {
+            Path dataDir = FilledStore.forAnyBuild(filled, scratch);
+            servers.put(build.name(), () -> ServerProcess.gateway(build, certs, dataDir, FilledStore.OPTIONS));
+        }
+        if (!Etcd.isInstalled()) {
+            compare(servers, start, table);
+            return;
+        }
+        try (ServerProcess etcd = Etcd.start(certs, Files.createTempDirectory(scratch, "etcd"))) {
+            FilledStore.copy(filled, Etcd.address(certs, etcd.port()));
             Path dataDir = Files.createTempDirectory(scratch, "starts");
-            long bytes = FilledStore.make(dataDir, nodes);
-            measure("sqlite", nodes, bytes, dataDir, List.of(), table);
-            if (Etcd.isInstalled()) {
-                Path files = Files.createTempDirectory(scratch, "etcd");
-                try (ServerProcess etcd = Etcd.start(certs, files)) {
-                    FilledStore.copy(dataDir, Etcd.address(certs, etcd.port()));
-                    long inEtcd = Files.size(files.resolve("etcd/member/snap/db"));
-                    Path empty = Files.createTempDirectory(scratch, "starts");
-                    measure("etcd", nodes, inEtcd, empty, Etcd.asStore(certs, etcd.port()), table);
-                }
-            }
+            List<String> options = new ArrayList<>(FilledStore.OPTIONS);
+            options.addAll(Etcd.asStore(certs, etcd.port()));
+            servers.put(ON_ETCD, () -> ServerProcess.gateway(builds.get(0), certs, dataDir, options));
+            compare(servers, start, table);
         }
-        return table;
     }
 
-    private void measure(String store, int nodes, long bytes, Path dataDir, List<String> more, Table table)
+    private static void compare(Map<String, Callable<ServerProcess>> servers, Case start, Table table)
             throws Exception {
-        List<String> options = new ArrayList<>(FilledStore.OPTIONS);
-        options.addAll(more);
-        List<Double> seconds = new ArrayList<>();
-        List<Double> cpu = new ArrayList<>();
-        long resident = 0;
-        for (int i = 0; i < REPEATED; i++) {
-            try (ServerProcess gateway = ServerProcess.gateway(certs, dataDir, options)) {
-                cpu.add(gateway.cpuMicros() / 1e6);
-                seconds.add(gateway.untilReady().toMillis() / 1e3);
-                resident = gateway.residentBytes();
+        Comparison time = new Comparison();
+        Comparison cpu = new Comparison();
+        Map<String, Comparison.Figure> figures = new LinkedHashMap<>();
+        servers.forEach((name, starting) -> figures.put(name, () -> {
+            try (ServerProcess gateway = starting.call()) {
+                cpu.add(name, gateway.cpuMicros() / 1e6);
+                return gateway.untilReady().toMillis() / 1e3;
             }
+        }));
+        for (int round = 0; round < start.rounds; round++) {
+            time.round(figures);
         }
-        table.row(store, nodes, median(seconds), median(cpu), mebi(bytes), bytes / nodes, mebi(resident));
-    }
-
-    private static double median(List<Double> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
-    }
-
-    private static double mebi(long bytes) {
-        return bytes / (double) (1 << 20);
+        for (String name : servers.keySet()) {
+            boolean isBaseline = name.equals(Build.BASELINE);
+            table.row(
+                    name,
+                    start.nodes,
+                    start.rounds,
+                    time.median(name),
+                    cpu.median(name),
+                    isBaseline ? time.ratio(Build.THIS.name(), name) : "",
+                    isBaseline ? cpu.ratio(Build.THIS.name(), name) : "",
+                    isBaseline ? start.target : "");
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.bench;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -14,11 +15,13 @@ final class Table {
         rows.add(List.of(columns));
     }
 
+    /** Adds a row; missing cells at its end are empty. */
     Table row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
             row.add(cell instanceof Double number ? String.format(Locale.ROOT, "%,.1f", number) : text(cell));
         }
+        row.addAll(Collections.nCopies(rows.get(0).size() - row.size(), ""));
         rows.add(row);
         System.out.println("  " + String.join("  ", row));
         return this;

@@ -71,9 +71,9 @@ final class WatchedServer implements AutoCloseable {
                     TimeUnit.MICROSECONDS);
             Thread.sleep(WARM_UP.toMillis());
             deliveries.forget();
-            long cpu = server.cpuMicros();
+            long cpu = server.workMicros();
             Thread.sleep(time.toMillis());
-            cpu = server.cpuMicros() - cpu;
+            cpu = server.workMicros() - cpu;
             List<Long> delays = deliveries.delays();
             p99Millis = delays.get((int) (delays.size() * 0.99)) / 1e6;
             return (double) cpu / delays.size();

@@ -19,7 +19,6 @@ final class Watches {
     private static final int ROUNDS = 6;
     private static final Duration TIME = Duration.ofSeconds(6);
     private static final String OURS = Build.THIS.name();
-    private static final String BASELINE = "baseline";
 
     private final Path certs;
     private final Path scratch;
@@ -47,7 +46,7 @@ final class Watches {
             measure(table, watchers);
         }
         if (!Etcd.isInstalled()) {
-            table.row("etcd", "not installed", "", "", "", "", "");
+            table.row("etcd", "not installed");
         }
         return table;
     }
@@ -71,14 +70,7 @@ final class Watches {
                 cpu.round(figures);
             }
             for (String name : servers.keySet()) {
-                table.row(
-                        name,
-                        watchers,
-                        cpu.median(name),
-                        latency.median(name),
-                        name.equals(OURS) ? "" : cpu.ratio(OURS, name),
-                        name.equals(OURS) ? "" : latency.ratio(OURS, name),
-                        name.equals(BASELINE) ? "0.5, 0.5" : "");
+                addRow(table, name, watchers, cpu, latency);
             }
         } finally {
             for (WatchedServer server : servers.values()) {
@@ -87,11 +79,22 @@ final class Watches {
         }
     }
 
+    static void addRow(Table table, String name, int watchers, Comparison cpu, Comparison latency) {
+        table.row(
+                name,
+                watchers,
+                cpu.median(name),
+                latency.median(name),
+                name.equals(OURS) ? "" : cpu.ratio(OURS, name),
+                name.equals(OURS) ? "" : latency.ratio(OURS, name),
+                name.equals(Build.BASELINE) ? "0.5, 0.5" : "");
+    }
+
     private void start(Map<String, WatchedServer> servers, WatchedServer.Audience audience) throws Exception {
         WatchedServer ours = gateway(Build.THIS, audience);
         servers.put(OURS, ours);
         if (baseline != null) {
-            servers.put(BASELINE, gateway(baseline, audience));
+            servers.put(Build.BASELINE, gateway(baseline, audience));
         }
         WatchNodesResponse message = GatewayWatching.message(certs, ours.port());
         servers.put("ceiling", CeilingWatching.start(certs, message, audience));
