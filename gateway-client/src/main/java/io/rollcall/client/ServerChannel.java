@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import io.grpc.CallCredentials;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -33,7 +34,7 @@ final class ServerChannel {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             connectAtNextCall();
         }
-        return channel;
+        return ClientInterceptors.intercept(channel, new LostConnections());
     }
 
     /** gRPC's own pause between attempts grows to two minutes; here the caller decides when to retry. */

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.binder.grpc.MetricCollectingClientInterceptor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -11,6 +19,7 @@ import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,6 +58,39 @@ class GatewayClientTest {
         try (FakeGateway up = FakeGateway.start();
                 GatewayClient client = clientOf(Duration.ofSeconds(10), down, up.target())) {
             assertThat(client.health().isHealthy()).isTrue();
+            assertThat(client.stats().total()).isZero();
+        }
+    }
+
+    /** As seen when a gateway with 700 connections was killed. */
+    @Test
+    void client_whoseConnectionBreaksWhileACallIsWritten_usesTheNextAddress() {
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        ClientInterceptor breaksOnce = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new ClientInterceptors.CheckedForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    protected void checkedStart(ClientCall.Listener<R> listener, Metadata headers) throws Exception {
+                        if (isBroken.getAndSet(false)) {
+                            throw Status.UNKNOWN
+                                    .withDescription("channel closed")
+                                    .withCause(new ClosedChannelException())
+                                    .asException();
+                        }
+                        delegate().start(listener, headers);
+                    }
+                };
+            }
+        };
+        try (FakeGateway one = FakeGateway.start();
+                FakeGateway other = FakeGateway.start();
+                GatewayClient client = GatewayClient.builder()
+                        .targets(List.of(one.target(), other.target()))
+                        .plaintextForTests(7)
+                        .intercept(breaksOnce)
+                        .build()) {
             assertThat(client.stats().total()).isZero();
         }
     }

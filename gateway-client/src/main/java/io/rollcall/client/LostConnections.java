@@ -1,0 +1,42 @@
+package io.rollcall.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+
+/**
+ * Reports every lost connection as UNAVAILABLE, so that its call goes to the next address. grpc-netty 1.83 says UNKNOWN ("channel
+ * closed") of a call that it writes while the connection breaks.
+ */
+final class LostConnections implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                super.start(
+                        new SimpleForwardingClientCallListener<>(listener) {
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                super.onClose(corrected(status), trailers);
+                            }
+                        },
+                        headers);
+            }
+        };
+    }
+
+    /** A status that a gateway has sent has no cause. */
+    private static Status corrected(Status status) {
+        return status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof IOException
+                ? Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(status.getCause())
+                : status;
+    }
+}
