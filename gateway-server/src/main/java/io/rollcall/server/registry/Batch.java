@@ -5,6 +5,8 @@ import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.watchdog.OutOfMemory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,11 +126,14 @@ final class Batch {
         }
     }
 
-    /** Answers the callers: at once after a commit, which proves that no other gateway has changed anything. */
+    /** Answers the callers: at once after a commit, which proves that no other gateway has changed its namespaces. */
     void answer() {
-        boolean isProven = parts.stream().anyMatch(part -> !part.entries.isEmpty());
+        Set<NamespaceRegistry> proven = parts.stream()
+                .filter(part -> !part.entries.isEmpty())
+                .map(part -> part.namespace)
+                .collect(Collectors.toSet());
         for (Decision decision : decisions) {
-            if (isProven) {
+            if (proven.contains(decision.namespace())) {
                 decision.answer().run();
             } else {
                 decision.namespace().onceConfirmed(decision.answer(), decision::fail);

@@ -7,6 +7,8 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.testing.TestTenure;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,5 +85,21 @@ class BatchTest {
             assertThat(bytes(batch.changes())).isBetween(each, 2 * each);
         }
         assertThat(Batch.pack(decisions, new Limits(100, 1))).hasSize(2 * NODES);
+    }
+
+    /** Its slot may be another gateway's by now: the commit has compared only those in which it changed something. */
+    @Test
+    void aCommitInOneNamespace_provesNothingOfAnother() {
+        NamespaceState empty = NamespaceState.empty(Instant.EPOCH);
+        NamespaceRegistry other = new NamespaceRegistry(new NamespaceName("gamma"), empty, woken -> {});
+        TestTenure tenure = new TestTenure(Duration.ZERO);
+        other.decideBy(tenure);
+        Pending<?> removal = pending(Registrations.removal(1, 1));
+        decisions.add(Decision.of(other, removal, empty));
+
+        Batch.pack(decisions, Limits.NONE).get(0).answer();
+        assertThat(removal.reply()).isNotDone();
+        tenure.confirmed().complete(null);
+        assertThat(removal.reply()).isCompleted();
     }
 }
