@@ -3,10 +3,7 @@ package io.rollcall.server;
 import io.rollcall.adminui.ConsoleReports.SharedStore;
 import io.rollcall.adminui.ConsoleReports.SharingGateway;
 import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.etcd.StatusResponse;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.alarm.Alarm.Matter;
-import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.cluster.DecidingPeers;
 import io.rollcall.server.cluster.PeerAddress;
@@ -16,15 +13,16 @@ import io.rollcall.server.config.Version;
 import io.rollcall.server.liveness.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.reload.Reloadable;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdConsoleStore;
 import io.rollcall.server.store.etcd.EtcdHistory;
 import io.rollcall.server.store.etcd.EtcdStore;
-import io.rollcall.server.store.etcd.EtcdVersion;
 import io.rollcall.server.store.etcd.Gateways.Gateway;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.etcd.SlotRules;
+import io.rollcall.server.store.etcd.StoredFormat;
 import io.rollcall.server.watchdog.SharedTimer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -41,7 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,9 +52,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This gateway's part among those that share an etcd: the registry and the console's records there, its claims to decide,
- * what it tells the others of itself, and the care of etcd.
+ * what it tells the others of itself, and the {@link EtcdCare}.
  */
-final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
+final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration LOOK = Duration.ofSeconds(10);
@@ -65,18 +63,16 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
 
     final EtcdStore registry;
     final ConsoleStore console;
-    private final EtcdClient etcd;
+
     private final SeenRevision seen;
-    private final EtcdHistory history;
-    private final Alarms alarms;
+    private final EtcdCare care;
     private final Clock clock;
-    private final boolean isDev;
-    private final Map<String, String> settings;
+    private final GatewayConfig started;
     private final Instant since;
     /** Each waits for etcd, which may take seconds. */
     private final SharedTimer claims = new SharedTimer("gateway-claims");
 
-    private final SharedTimer care = new SharedTimer("gateway-etcd");
+    private final SharedTimer chores = new SharedTimer("gateway-etcd");
     private final ExecutorService questions = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "gateway-claim-question");
         thread.setDaemon(true);
@@ -86,8 +82,8 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
     private volatile String browsers = "";
     private volatile @Nullable HostPort peers;
     private volatile @Nullable String peerId;
-    /** What to know of etcd; empty: nothing. */
-    private volatile String note = "";
+    /** Those that all gateways must have in common, as they are in force. */
+    private volatile Map<String, String> settings;
 
     private volatile boolean isLeaving;
     private volatile @Nullable Registry followed;
@@ -103,12 +99,12 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
             Alarms alarms,
             Closer closer)
             throws IOException {
-        this.alarms = alarms;
+
         this.clock = clock;
         this.since = clock.instant();
-        this.isDev = config.get(Setting.DEV);
-        this.settings = config.common();
-        this.etcd = closer.register(new EtcdClient(address(config)));
+        this.started = config;
+        this.settings = config.common(config);
+        EtcdClient etcd = closer.register(new EtcdClient(address(config)));
         this.seen = SeenRevision.in(dataDir, random);
         String prefix = config.get(Setting.ETCD_PREFIX);
         this.registry = EtcdStore.open(
@@ -122,7 +118,7 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
                 EtcdStore.Waiting.real(ticker::nanos),
                 questions);
         this.console = closer.register(new EtcdConsoleStore(etcd, prefix));
-        this.history = new EtcdHistory(etcd, prefix, config.get(Setting.ETCD_COMPACT));
+        this.care = new EtcdCare(config, etcd, registry, seen, alarms);
     }
 
     static EtcdAddress address(GatewayConfig config) {
@@ -137,8 +133,8 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
     /** Claims its share of the right to decide, and returns when it is known who decides. */
     void join(Registry followed) {
         repeat(claims, this::claim, TICK);
-        repeat(care, this::look, LOOK);
-        repeat(care, this::compact, EtcdHistory.EVERY);
+        repeat(chores, () -> care.look(settings), LOOK);
+        repeat(chores, care::compact, EtcdHistory.EVERY);
         long end = System.nanoTime() + LONGEST_START.toNanos();
         while (!followed.decides() && !isDecidedElsewhere() && System.nanoTime() < end) {
             pause();
@@ -186,16 +182,21 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
      */
     @Override
     public void broke(PeerAddress peer) {
-        questions.execute(() -> {
-            if (refusesConnections(peer.address())) {
-                log.info("the gateway at {} is gone", peer.address());
-                try {
-                    registry.endLease(peer.address());
-                } catch (IOException e) {
-                    log.debug("its lease ends by itself", e);
-                }
+        questions.execute(() -> replaceIfGone(peer.address()));
+        // A process that dies may close its connections before its port.
+        CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, questions)
+                .execute(() -> replaceIfGone(peer.address()));
+    }
+
+    private void replaceIfGone(HostPort peer) {
+        if (others().stream().anyMatch(other -> other.address().equals(peer)) && refusesConnections(peer)) {
+            log.info("the gateway at {} is gone", peer);
+            try {
+                registry.endLease(peer);
+            } catch (IOException e) {
+                log.debug("its lease ends by itself", e);
             }
-        });
+        }
     }
 
     private static boolean refusesConnections(HostPort address) {
@@ -222,11 +223,6 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
         return address == null || id == null ? Optional.empty() : Optional.of(new PeerAddress(address, id));
     }
 
-    /** Returns whether a gateway with this SPIFFE ID runs. */
-    boolean runs(String id) {
-        return registry.gateways().all().stream().anyMatch(gateway -> id.equals(gateway.peerId()));
-    }
-
     /** Tells the other gateways where this one serves, from now on. */
     void serves(String host, int nodesPort, int browsersPort) {
         String name = reachable(host);
@@ -244,7 +240,9 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
         }
         isLeaving = true;
         try {
-            claims.submit(this::claim).get(LONGEST_LEAVE.toMillis(), TimeUnit.MILLISECONDS); // tells the others
+            CompletableFuture.runAsync(this::claim, claims) // tells the others, unless etcd is slow
+                    .completeOnTimeout(null, LONGEST_LEAVE.toMillis(), TimeUnit.MILLISECONDS)
+                    .get();
             registry.leave().get(LONGEST_LEAVE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             log.warn("others take over only when this gateway has ended", e);
@@ -276,6 +274,7 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
                         peers,
                         peerId,
                         Version.current(),
+                        StoredFormat.newest(),
                         since,
                         settings,
                         isLeaving,
@@ -319,82 +318,19 @@ final class Cluster implements DecidingPeers.Deciders, AutoCloseable {
                         gateway.behind(),
                         gateway.at()))
                 .toList();
-        return new SharedStore(gateways, decided.getOrDefault("", 0L), note);
+        return new SharedStore(gateways, decided.getOrDefault("", 0L), care.note());
     }
 
-    /** Keeps what was seen of etcd, and raises alarms about it. */
-    private void look() {
-        try {
-            seen.reached(registry.registryId(), registry.gateways().reached());
-            tellIf(
-                    registry.hasGoneBack(),
-                    Matter.ETCD_WENT_BACK,
-                    "etcd was put back to an earlier state",
-                    "this gateway changes nothing any more; acknowledged changes may be lost",
-                    "if etcd was restored on purpose, run scripts/adopt-restore, and start all gateways again");
-            SortedSet<String> differing = registry.gateways().differingSettings(settings);
-            tellIf(
-                    !differing.isEmpty(),
-                    Matter.GATEWAYS_DIFFER,
-                    "gateways on the same etcd have different settings: " + String.join(", ", differing),
-                    "nodes are treated by those of the gateway that decides for them",
-                    "give all gateways the same configuration, and start them again one by one");
-            StatusResponse status = etcd.status();
-            noteVersion(status.getVersion());
-            tellIf(
-                    status.getErrorsList().stream().anyMatch(error -> error.contains("NOSPACE")),
-                    Matter.ETCD_SPACE,
-                    "etcd has no space left",
-                    "changes are refused, and no gateway can join; reads and heartbeats go on",
-                    "compact it, defragment every member, then disarm the alarm (gateway-server/docs/cluster.md)");
-            tellIf(
-                    !isDev && !note.isEmpty() && etcd.members() > 1,
-                    Matter.ETCD_VERSION,
-                    note,
-                    "another gateway then takes over without need",
-                    "update etcd to 3.4.31, 3.5.13 or later");
-        } catch (IOException e) {
-            log.debug("etcd cannot be looked after", e); // logged by claim()
-        }
-    }
-
-    private void noteVersion(String version) {
-        String found = EtcdVersion.endsKeptLeases(version)
-                ? "etcd " + version + " may end leases that are kept alive, after a member was paused"
-                : "";
-        if (!found.equals(note)) {
-            note = found;
-            if (!found.isEmpty()) {
-                log.warn("{}; etcd 3.4.31, 3.5.13 and later do not", found);
-            }
-        }
-    }
-
-    private void compact() {
-        try {
-            tellIf(
-                    !history.compact(),
-                    Matter.ETCD_HISTORY,
-                    "etcd has keys of others, so gateways do not delete its history",
-                    "unless somebody else does, etcd runs out of space",
-                    "have etcd compact itself (--auto-compaction-retention=10m), or set etcd-compact to on or off");
-        } catch (IOException e) {
-            log.warn("the history of etcd could not be deleted; it is tried again in five minutes", e);
-        }
-    }
-
-    private void tellIf(boolean isSo, Matter matter, String what, String effect, String remedy) {
-        if (isSo) {
-            alarms.raise(Subject.of(matter), what, effect, remedy);
-        } else {
-            alarms.clear(Subject.of(matter));
-        }
+    /** Tells the other gateways of settings that have changed while it runs. */
+    @Override
+    public void configure(GatewayConfig changed) {
+        settings = started.common(changed);
     }
 
     @Override
     public void close() throws IOException {
         claims.shutdownNow();
-        care.shutdownNow();
+        chores.shutdownNow();
         questions.shutdownNow();
         seen.reached(registry.registryId(), registry.gateways().reached());
     }

@@ -76,7 +76,8 @@ final class ConsolePort {
                 nodes.metrics::scrape,
                 new RegistryConsole.Addresses(
                         () -> HostPort.text(host, nodes.endpoint.port()), () -> HostPort.text(host, port.get())),
-                new RegistryConsole.ProcessHealth(base.serving::isLive, base.serving::isServing),
+                new RegistryConsole.ProcessHealth(
+                        base.serving::isLive, () -> base.serving.isServing() && !base.isCutOff()),
                 base.clock);
         console = closer.register(AdminConsole.start(
                 new AdminConsole.Settings(

@@ -70,4 +70,9 @@ final class Foundation {
         reports = new ReloadReports(alarms, audit.reloads());
         threads = closer.register(new Threads(watchdog));
     }
+
+    /** Returns whether it has a shared store, and has lost touch with it: it neither decides then, nor knows who does. */
+    boolean isCutOff() {
+        return cluster.isPresent() && !cluster.get().registry.isConnected();
+    }
 }

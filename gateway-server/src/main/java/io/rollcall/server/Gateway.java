@@ -8,6 +8,7 @@ import io.rollcall.server.console.DistantRegistry;
 import io.rollcall.server.console.RegistryActions;
 import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.failure.Patience;
+import io.rollcall.server.failure.Refusal;
 import io.rollcall.server.mesh.MeshFace;
 import io.rollcall.server.reload.FileWatch;
 import io.rollcall.server.reload.HangUpSignal;
@@ -122,6 +123,9 @@ public final class Gateway implements AutoCloseable {
         tellWhetherNodesAreServed();
         peersPort.ifPresent(PeersPort::start);
         closer.register(nodes.endpoint).start();
+        if (peers.isPresent()) {
+            closer.register(this::sendNodesElsewhere);
+        }
         closer.register(parts.feed); // watchers are notified of the end before their connections are closed
         // The sweeper starts after the port opens, so that the start counts as a pause and not against leases. It ends
         // before the port closes, so that nodes which lose their connection are not suspected.
@@ -140,6 +144,13 @@ public final class Gateway implements AutoCloseable {
         closer.register(base.watchdog).start();
     }
 
+    /** Ends the streams of heartbeats, which would stay until they are cut. GOAWAY comes first, so that none is opened here again. */
+    private void sendNodesElsewhere() {
+        nodes.endpoint.stopAccepting();
+        callers.connections.endStreams(
+                Refusal.SHUTTING_DOWN.because("the gateway is about to end; connect to another"));
+    }
+
     /** The parts that reload the configuration file, or files of their own. */
     private List<Reloadable> reloaded(GatewayConfig config, FileWatch certificateFiles) {
         List<Reloadable> parts = new ArrayList<>(List.of(
@@ -154,6 +165,7 @@ public final class Gateway implements AutoCloseable {
                         base.clock),
                 callers.reload));
         peers.ifPresent(parts::add);
+        base.cluster.ifPresent(parts::add);
         return parts;
     }
 
@@ -178,8 +190,12 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void tellWhetherNodesAreServed() {
-        base.serving.ofNodes(parts.registry.decides()
-                || (peers.isPresent() && !base.cluster.orElseThrow().others().isEmpty()));
+        boolean canPassOn =
+                peers.isPresent() && !base.cluster.orElseThrow().others().isEmpty();
+        base.serving.ofNodes((parts.registry.decides() || canPassOn) && !base.isCutOff());
+        if (base.cluster.isPresent() && base.cluster.get().registry.isOutdated()) {
+            sendNodesElsewhere(); // its watchers would wait for ever
+        }
     }
 
     private void sample() {

@@ -31,6 +31,7 @@ import io.rollcall.server.liveness.DistantLeases;
 import io.rollcall.server.liveness.HeartbeatService;
 import io.rollcall.server.mesh.MeshFace;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.grpc.LeaderService;
 import io.rollcall.server.registry.grpc.RegistryService;
 import io.rollcall.server.transport.GrpcEndpoint;
@@ -78,7 +79,8 @@ final class NodesPort {
         heartbeats = new HeartbeatService(
                 parts.registry,
                 parts.leases,
-                peers.<DistantLeases>map(it -> new PeerLeases(it.deciders, parts.registry))
+                peers.<DistantLeases>map(it -> new PeerLeases(
+                                it.deciders, parts.registry, base.serving::isServing, base.threads.lists))
                         .orElse(DistantLeases.NONE),
                 peers.map(it -> it.patience).orElse(Patience.NONE),
                 parts.duplicates,
@@ -90,8 +92,13 @@ final class NodesPort {
                 callers,
                 parts,
                 heartbeats,
-                namespace -> peers.isPresent()
-                        && base.cluster.orElseThrow().of(namespace).isPresent());
+                namespace -> !base.isCutOff()
+                        && (namespace.isDecidedHere()
+                                || (peers.isPresent()
+                                        && base.cluster
+                                                .orElseThrow()
+                                                .of(namespace.name())
+                                                .isPresent())));
         List<ServerServiceDefinition> services = new ArrayList<>(mesh.services());
         services.addAll(services(base, parts, connections, peers));
         permissions.requireAll(services);
@@ -127,7 +134,7 @@ final class NodesPort {
             Identification callers,
             RegistryParts parts,
             HeartbeatService heartbeats,
-            Predicate<NamespaceName> isDecidedByPeer) {
+            Predicate<NamespaceRegistry> takesChanges) {
         return new GatewayService(
                 new RegistryService(
                         parts.registry,
@@ -141,7 +148,7 @@ final class NodesPort {
                 new LeaderService(parts.registry, parts.leases, parts.claims, base.clock),
                 heartbeats,
                 new WatchService(parts.registry, parts.feed, parts.lost, parts.leases, base.clock, base.ticker::nanos),
-                new HealthService(parts.registry, base.serving::isServing, isDecidedByPeer, base.clock));
+                new HealthService(parts.registry, base.serving::isServing, takesChanges, base.clock));
     }
 
     private List<ServerServiceDefinition> services(

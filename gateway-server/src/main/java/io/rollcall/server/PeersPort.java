@@ -4,6 +4,8 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.access.AccessInterceptor;
 import io.rollcall.server.access.SubjectInterceptor;
+import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.PassedActionsService;
@@ -46,7 +48,7 @@ final class PeersPort {
         this.cluster = base.cluster.orElseThrow();
         this.peers = peers;
         this.closer = closer;
-        PeerInterceptor gateways = new PeerInterceptor(peers.trust, cluster::runs);
+        PeerInterceptor gateways = new PeerInterceptor(peers.trust, cluster.registry.gateways()::runs);
         // The gateway that passes a call on tells its caller, and keeps the refusal on record.
         RefusalInterceptor refusals =
                 new RefusalInterceptor(base.random, RefusalThrottle.none(), RefusalListener.NOBODY, ReplyRoom.ENOUGH);
@@ -70,9 +72,23 @@ final class PeersPort {
                                         base.threads.lists)
                                 .bindService(),
                         new PassedActionsService(actions).bindService()));
-        base.threads.repeat(new Threads.Repeated(peers.deciders::look, LOOK));
+        // A gateway that is gone decides no more after one lease.
+        Duration tooLong = config.get(Setting.CLUSTER_LEASE).multipliedBy(2);
+        base.threads.repeat(new Threads.Repeated(() -> look(base.alarms, tooLong), LOOK));
         base.threads.repeat(new Threads.Repeated(
                 () -> peers.deciders.askForSilences(parts.leases.distant()::told), BETWEEN_SILENCES));
+    }
+
+    private void look(Alarms alarms, Duration tooLong) {
+        peers.tls.sweep();
+        peers.deciders.look();
+        List<String> silent = peers.deciders.silentFor(tooLong);
+        alarms.raiseIf(
+                !silent.isEmpty(),
+                Matter.PEER_UNREACHABLE,
+                "gateways that decide do not answer this one, or refuse it: " + String.join(", ", silent),
+                "heartbeats and changes of their namespaces are refused here",
+                "let each gateway reach etcd and the others' peer-port, and check peer-certificate, peer-ca and peer-crl");
     }
 
     /** Returns the methods that another gateway passes on. It answers the others itself. */

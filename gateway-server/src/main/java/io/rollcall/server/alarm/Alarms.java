@@ -77,4 +77,13 @@ public final class Alarms {
     private static String name(Alarm.Subject subject) {
         return subject.namespace().map(NamespaceName::value).orElse("gateway");
     }
+
+    /** Raises an alarm of the gateway as a whole while a condition holds, and clears it otherwise. */
+    public void raiseIf(boolean isSo, Alarm.Matter matter, String what, String consequence, String remedy) {
+        if (isSo) {
+            raise(Alarm.Subject.of(matter), what, consequence, remedy);
+        } else {
+            clear(Alarm.Subject.of(matter));
+        }
+    }
 }

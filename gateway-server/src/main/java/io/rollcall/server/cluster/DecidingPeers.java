@@ -7,12 +7,14 @@ import io.rollcall.peer.SilencesReply;
 import io.rollcall.server.failure.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -27,6 +29,9 @@ public final class DecidingPeers implements AutoCloseable {
     private final LongSupplier nanos;
     private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // guarded by this, like the next
     private boolean isOver;
+
+    /** When each gateway that decides was last found to answer, or else first seen. */
+    private final Map<PeerAddress, Long> answeredAt = new ConcurrentHashMap<>();
 
     /** Who decides, by what this gateway knows. */
     public interface Deciders {
@@ -67,6 +72,9 @@ public final class DecidingPeers implements AutoCloseable {
         }
         PeerLink link = links.get(address);
         if (link == null || link.isOver()) {
+            if (link != null) {
+                link.retire();
+            }
             link = new PeerLink(connect.apply(address), nanos, () -> deciders.broke(address));
             links.put(address, link);
         }
@@ -88,7 +96,24 @@ public final class DecidingPeers implements AutoCloseable {
                     .forEach(link -> link.getValue().close());
             links.keySet().retainAll(present);
         }
-        present.forEach(address -> link(address).look());
+        answeredAt.keySet().retainAll(present);
+        for (PeerAddress address : present) {
+            PeerLink link = link(address);
+            link.look();
+            if (link.heartbeats().wasEverAnswered() || !answeredAt.containsKey(address)) {
+                answeredAt.put(address, nanos.getAsLong());
+            }
+        }
+    }
+
+    /** Returns the addresses of the gateways that decide and have not answered this one for so long, sorted. */
+    public List<String> silentFor(Duration time) {
+        long now = nanos.getAsLong();
+        return answeredAt.entrySet().stream()
+                .filter(peer -> now - peer.getValue() > time.toNanos())
+                .map(peer -> peer.getKey().address().toString())
+                .sorted()
+                .toList();
     }
 
     /** Asks all of them which nodes are silent. Call it every few seconds. */

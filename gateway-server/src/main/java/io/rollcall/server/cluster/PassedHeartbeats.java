@@ -1,5 +1,7 @@
 package io.rollcall.server.cluster;
 
+import io.grpc.Context;
+import io.grpc.SynchronizationContext;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.peer.BrokenStream;
 import io.rollcall.peer.HeartbeatBatch;
@@ -10,16 +12,16 @@ import io.rollcall.peer.PeerServiceGrpc.PeerServiceStub;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.watchdog.OutOfMemory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Passes heartbeats on to another gateway. What comes until a message is answered goes together in the next one, so the cost of
  * each falls as there are more.
  *
- * <p>Thread-safe. One thread sends.
+ * <p>Thread-safe. The thread that finds something to send sends it: waking another one costs more than a heartbeat.
  */
 final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PassedHeartbeats.class);
@@ -46,25 +48,15 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
     private final Queue<BrokenStream> broken = new ConcurrentLinkedQueue<>();
     private final Map<Long, CompletableFuture<HeartbeatOutcome>> unanswered = new ConcurrentHashMap<>();
     private final AtomicBoolean isSendingDue = new AtomicBoolean();
-    /** Drops what comes after its end, which is refused then. */
-    private final ExecutorService sender = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> {
-                Thread thread = new Thread(task, "gateway-peer");
-                thread.setDaemon(true);
-                return thread;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+    /** Runs one task at a time, on the threads that hand them in. */
+    private final Executor sender = new SynchronizationContext((thread, defect) -> fail(defect));
 
     private volatile boolean isOver;
+    private volatile boolean wasEverAnswered;
     /** When a message was sent that nothing has answered yet; 0: none. What comes meanwhile waits for the answer. */
     private volatile long askedAt;
 
-    /** Of the sender's thread, like the next. */
+    /** Of the sender's tasks, like the next. */
     private @Nullable StreamObserver<HeartbeatBatch> stream;
 
     private long number;
@@ -99,7 +91,7 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
         return outcome;
     }
 
-    /** Tells that a stream ended on which a heartbeat counted. */
+    /** Tells that a stream ended on which a heartbeat counted; with the next heartbeat or ping. */
     void broke(NamespaceName namespace, NodeId node, long incarnationNumber, long heardAt) {
         broken.add(BrokenStream.newBuilder()
                 .setNamespace(namespace.value())
@@ -107,12 +99,11 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
                 .setIncarnation(incarnationNumber)
                 .setHeardAt(heardAt)
                 .build());
-        sendSoon();
     }
 
     private void sendSoon() {
         if (!isOver && askedAt == 0 && isSendingDue.compareAndSet(false, true)) {
-            sender.execute(this::send);
+            sender.execute(Context.ROOT.wrap(this::send)); // the stream must outlive the call of a node
         }
     }
 
@@ -140,6 +131,12 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
         }
     }
 
+    private void fail(Throwable defect) {
+        OutOfMemory.endProcessIf(defect);
+        log.error("heartbeats could not be passed on; another connection follows", defect);
+        close();
+    }
+
     private StreamObserver<HeartbeatBatch> open() {
         StreamObserver<HeartbeatBatch> present = stream;
         if (present == null) {
@@ -151,6 +148,7 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
 
     @Override
     public void onNext(HeartbeatOutcomes outcomes) {
+        wasEverAnswered = true;
         askedAt = 0;
         if (!waiting.isEmpty() || !broken.isEmpty()) {
             sendSoon();
@@ -166,6 +164,10 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
     /** Asks for a sign of life: an empty message is answered at once, too. */
     void ping() {
         sendSoon();
+    }
+
+    boolean wasEverAnswered() {
+        return wasEverAnswered;
     }
 
     /** Returns whether the other gateway has answered lately, if anything was asked. */
@@ -192,7 +194,7 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
     @Override
     public void close() {
         isOver = true;
-        sender.shutdown();
+
         refuseAll();
     }
 
@@ -201,7 +203,9 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
         for (Asked next = waiting.poll(); next != null; next = waiting.poll()) {
             next.outcome().completeExceptionally(NamespaceRegistry.decidedElsewhere());
         }
-        unanswered.values().forEach(asked -> asked.completeExceptionally(NamespaceRegistry.decidedElsewhere()));
-        unanswered.clear();
+        for (Long sent : List.copyOf(unanswered.keySet())) { // one by one: another thread may add one meanwhile
+            Optional.ofNullable(unanswered.remove(sent))
+                    .ifPresent(asked -> asked.completeExceptionally(NamespaceRegistry.decidedElsewhere()));
+        }
     }
 }

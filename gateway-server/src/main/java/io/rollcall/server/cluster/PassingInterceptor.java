@@ -126,8 +126,7 @@ public final class PassingInterceptor implements ServerInterceptor {
                 call.sendMessage(sent);
                 call.close(Status.OK, new Metadata());
             } else {
-                RefusalStatus.close(
-                        call, RefusalStatus.refusal(status, trailers).orElseGet(this::unanswered));
+                RefusalStatus.close(call, PeerLink.refusal(status, trailers).orElseGet(this::unanswered));
             }
         }
 

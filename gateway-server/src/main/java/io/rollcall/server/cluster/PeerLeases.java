@@ -10,15 +10,25 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** The leases at the gateways that decide. Thread-safe. */
 public final class PeerLeases implements DistantLeases {
     private final DecidingPeers peers;
     private final Registry registry;
+    private final BooleanSupplier isServing;
+    private final Executor late;
 
-    public PeerLeases(DecidingPeers peers, Registry registry) {
+    /**
+     * @param isServing false once this gateway ends: no node is suspected for a stream that it ends then
+     * @param late answers what had to wait for the registry's writer, which must not send
+     */
+    public PeerLeases(DecidingPeers peers, Registry registry, BooleanSupplier isServing, Executor late) {
         this.peers = peers;
         this.registry = registry;
+        this.isServing = isServing;
+        this.late = late;
     }
 
     @Override
@@ -33,8 +43,11 @@ public final class PeerLeases implements DistantLeases {
         return heartbeats.ask(namespace, node, incarnationNumber).thenCompose(outcome -> switch (outcome.getOutcome()) {
             case OUTCOME_COUNTS ->
                 shownHere(namespace, outcome)
-                        .thenApply(shown -> Optional.of((beat, now) ->
-                                heartbeats.broke(namespace, node, incarnationNumber, outcome.getHeardAt())));
+                        .thenApply(shown -> Optional.of((beat, now) -> {
+                            if (isServing.getAsBoolean()) {
+                                heartbeats.broke(namespace, node, incarnationNumber, outcome.getHeardAt());
+                            }
+                        }));
             case OUTCOME_NOT_FOUND -> shownHere(namespace, outcome).thenApply(shown -> Optional.empty());
             default -> CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere());
         });
@@ -42,6 +55,7 @@ public final class PeerLeases implements DistantLeases {
 
     /** The answer tells of a state: this gateway may be behind it. */
     private CompletableFuture<?> shownHere(NamespaceName namespace, HeartbeatOutcome outcome) {
-        return registry.of(namespace).stateFrom(outcome.getRevision());
+        CompletableFuture<?> shown = registry.of(namespace).stateFrom(outcome.getRevision());
+        return shown.isDone() ? shown : shown.thenRunAsync(() -> {}, late);
     }
 }

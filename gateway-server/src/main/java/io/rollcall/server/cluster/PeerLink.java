@@ -11,6 +11,9 @@ import io.rollcall.peer.PeerServiceGrpc;
 import io.rollcall.peer.SilencesReply;
 import io.rollcall.peer.SilencesRequest;
 import io.rollcall.server.failure.RefusalStatus;
+import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.registry.NamespaceRegistry;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -24,12 +27,11 @@ final class PeerLink implements AutoCloseable {
 
     private final ManagedChannel channel;
     private final PassedHeartbeats heartbeats;
-    private final Runnable broke;
 
-    /** @param broke is told if it ends before it is closed */
+    /** @param broke is told if the other gateway ends it */
     PeerLink(ManagedChannel channel, LongSupplier nanos, Runnable broke) {
         this.channel = channel;
-        this.broke = broke;
+
         this.heartbeats = new PassedHeartbeats(PeerServiceGrpc.newStub(channel), nanos, broke);
     }
 
@@ -63,16 +65,28 @@ final class PeerLink implements AutoCloseable {
             @Override
             public void onError(Throwable failure) {
                 Metadata trailers = Status.trailersFromThrowable(failure);
-                answer.completeExceptionally(RefusalStatus.refusal(
-                                Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers)
-                        .<Throwable>map(refused -> refused)
-                        .orElseGet(() -> new TimeoutException("the gateway that decides did not answer")));
+                answer.completeExceptionally(
+                        refusal(Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers)
+                                .<Throwable>map(refused -> refused)
+                                .orElseGet(() -> new TimeoutException("the gateway that decides did not answer")));
             }
 
             @Override
             public void onCompleted() {}
         });
         return answer;
+    }
+
+    /**
+     * Returns the refusal of a call that was passed on, as its caller is to get it; empty: the other gateway sent none. This gateway
+     * has accepted the caller, so a refusal of credentials or rights is about this gateway, which may be off the record for a moment.
+     */
+    static Optional<RefusedException> refusal(Status status, Metadata trailers) {
+        return RefusalStatus.refusal(status, trailers)
+                .map(refused -> switch (refused.refusal().code()) {
+                    case UNAUTHENTICATED, PERMISSION_DENIED -> NamespaceRegistry.decidedElsewhere();
+                    default -> refused;
+                });
     }
 
     /** Asks which nodes are silent that the other gateway hears. */
@@ -99,14 +113,18 @@ final class PeerLink implements AutoCloseable {
             heartbeats.ping();
         } else {
             close();
-            broke.run();
         }
+    }
+
+    /** Closes the connection once its open calls are answered: a stream that is refused leaves it open. */
+    void retire() {
+        channel.shutdown();
     }
 
     /** Ends what is open on it: it is asked again elsewhere, if that is safe. */
     @Override
     public void close() {
+        heartbeats.close(); // first, or it takes the end for the other gateway's
         channel.shutdownNow();
-        heartbeats.close();
     }
 }

@@ -4,6 +4,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The complete configuration of a gateway.
@@ -43,20 +44,30 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
     }
 
     /**
-     * What gateways that share a store must have in common, by the names of settings: otherwise nodes are treated in another
-     * way where another gateway decides. Of the namespaces only a hash, since there may be thousands.
+     * Returns what gateways on one etcd must have in common, by the setting's name; of namespaces and quotas a hash.
+     *
+     * @param reloaded what a gateway that started with this one has read last
      */
-    public Map<String, String> common() {
+    public Map<String, String> common(GatewayConfig reloaded) {
         Map<String, String> common = new TreeMap<>();
-        Setting.all().stream()
-                .filter(Setting::isCommon)
-                .forEach(setting -> common.put(setting.name(), String.valueOf(settings.get(setting))));
-        List<String> tenants = namespaces.stream()
-                .map(namespace -> namespace.name() + " " + quotas.get(namespace.name()))
-                .sorted()
-                .toList();
-        common.put("namespaces", Integer.toHexString(tenants.hashCode()));
+        for (Setting<?> setting : Setting.all()) {
+            if (setting.isCommon()) {
+                common.put(setting.name(), String.valueOf((setting.isLive() ? reloaded : this).get(setting)));
+            } else if (setting.isQuota()) {
+                common.put(setting.name(), reloaded.hash(quotas -> quotas.get(setting)));
+            }
+        }
+        common.put("namespace names", reloaded.hash(quotas -> ""));
         return common;
+    }
+
+    /** Returns a hash of the namespaces' names, each with a value of its quotas. */
+    private String hash(Function<Settings, ?> value) {
+        return Integer.toHexString(quotas.entrySet().stream()
+                .map(of -> of.getKey() + " " + value.apply(of.getValue()))
+                .sorted()
+                .toList()
+                .hashCode());
     }
 
     /** The names of the settings that differ in {@code changed} but take effect only after a restart. */

@@ -366,51 +366,76 @@ public final class Setting<T> {
      */
     static final String QUOTA = "quota-";
 
-    public static final Setting<Integer> QUOTA_NODES =
-            number("quota-nodes", Change.LIVE, "10000", 1, 10_000_000, "How many live nodes a namespace may have.");
+    public static final Setting<Integer> QUOTA_NODES = number(
+            "quota-nodes",
+            Change.LIVE,
+            "10000",
+            1,
+            10_000_000,
+            "How many live nodes a namespace may have, at all gateways together.");
     public static final Setting<Integer> QUOTA_WATCHERS = number(
-            "quota-watchers", Change.LIVE, "10000", 0, 10_000_000, "How many watches a namespace may have open.");
+            "quota-watchers",
+            Change.LIVE,
+            "10000",
+            0,
+            10_000_000,
+            "How many watches a namespace may have open at each gateway.");
     public static final Setting<Integer> QUOTA_CONNECTIONS = number(
-            "quota-connections", Change.LIVE, "10000", 1, 1_000_000, "How many connections a namespace may have open.");
+            "quota-connections",
+            Change.LIVE,
+            "10000",
+            1,
+            1_000_000,
+            "How many connections a namespace may have open at each gateway.");
     public static final Setting<Integer> QUOTA_NODE_IDS = number(
             "quota-node-ids",
             Change.LIVE,
             "100000",
             1,
             100_000_000,
-            "How many node ids a namespace may ever use; the gateway keeps how the sessions of each ended.");
+            "How many node ids a namespace may ever use, at all gateways together; they keep how the sessions of each ended.");
     public static final Setting<Integer> QUOTA_CALLS = number(
             "quota-calls",
             Change.LIVE,
             "25000",
             1,
             10_000_000,
-            "How many calls a namespace may have open, streams among them.");
+            "How many calls a namespace may have open at each gateway, streams among them.");
     public static final Setting<Long> QUOTA_CALL_MEMORY = size(
             "quota-call-memory",
             Change.LIVE,
             "128MiB",
             "64KiB",
             "64GiB",
-            "How much memory the open calls of a namespace may hold: 4 KiB each, and its headers.");
+            "How much memory the open calls of a namespace may hold at each gateway: 4 KiB each, and its headers.");
     public static final Setting<Long> QUOTA_UNREAD = size(
             "quota-unread",
             Change.LIVE,
             "64MiB",
             "64KiB",
             "16GiB",
-            "How much of its replies a namespace may leave unread, and of its requests incomplete.");
+            "How much of its replies a namespace may leave unread, and of its requests incomplete, at each gateway.");
     public static final Setting<Long> QUOTA_METADATA = size(
             "quota-metadata",
             Change.LIVE,
             "16MiB",
             "0B",
             "4GiB",
-            "How much metadata the nodes of a namespace may have together, capabilities and addresses included.");
+            "How much metadata the nodes of a namespace may have at all gateways together, capabilities and addresses included.");
     public static final Setting<Integer> QUOTA_CHANGES = number(
-            "quota-changes", Change.LIVE, "200", 1, 10_000_000, "How many changes a second a namespace may ask for.");
+            "quota-changes",
+            Change.LIVE,
+            "200",
+            1,
+            10_000_000,
+            "How many changes a second a namespace may ask of all gateways together.");
     public static final Setting<Integer> QUOTA_READS = number(
-            "quota-reads", Change.LIVE, "500", 1, 10_000_000, "How many reads a second a namespace may ask for.");
+            "quota-reads",
+            Change.LIVE,
+            "500",
+            1,
+            10_000_000,
+            "How many reads a second a namespace may ask of each gateway.");
 
     public static final Setting<Integer> QUOTA_MEMBER_CHANGES = number(
             "quota-member-changes",

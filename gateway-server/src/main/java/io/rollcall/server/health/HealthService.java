@@ -5,7 +5,6 @@ import io.rollcall.server.config.Version;
 import io.rollcall.server.failure.Refusal;
 import io.rollcall.server.failure.Replies;
 import io.rollcall.server.identity.grpc.CurrentCall;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
@@ -21,19 +20,19 @@ public final class HealthService {
 
     private final Registry registry;
     private final BooleanSupplier isServing;
-    private final Predicate<NamespaceName> isDecidedByPeer;
+    private final Predicate<NamespaceRegistry> takesChanges;
     private final Clock clock;
     private final ReplyEnvelope envelope;
 
     /**
      * @param isServing false once the gateway is shutting down
-     * @param isDecidedByPeer whether another gateway decides for a namespace to which this one passes calls on
+     * @param takesChanges whether this gateway decides for a namespace, or can pass calls on to the one that does
      */
     public HealthService(
-            Registry registry, BooleanSupplier isServing, Predicate<NamespaceName> isDecidedByPeer, Clock clock) {
+            Registry registry, BooleanSupplier isServing, Predicate<NamespaceRegistry> takesChanges, Clock clock) {
         this.registry = registry;
         this.isServing = isServing;
-        this.isDecidedByPeer = isDecidedByPeer;
+        this.takesChanges = takesChanges;
         this.clock = clock;
         this.envelope = new ReplyEnvelope(registry.id());
     }
@@ -43,7 +42,7 @@ public final class HealthService {
             throw Refusal.SHUTTING_DOWN.because("the gateway is about to end; connect to another, or again later");
         }
         NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
-        if (!namespace.isDecidedHere() && !isDecidedByPeer.test(namespace.name())) {
+        if (!takesChanges.test(namespace)) {
             throw NamespaceRegistry.decidedElsewhere(); // clients would connect here, and register nowhere
         }
         NamespaceState state = namespace.state();

@@ -124,6 +124,11 @@ public final class Connections {
         return open.size();
     }
 
+    /** Ends all open streams. Their connections stay open. */
+    public void endStreams(RefusedException why) {
+        open.forEach(connection -> connection.streams().forEach(stream -> stream.end(why)));
+    }
+
     long now() {
         return clock.millis();
     }

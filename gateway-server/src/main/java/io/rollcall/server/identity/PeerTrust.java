@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
@@ -148,14 +149,19 @@ public final class PeerTrust {
         return new Trust(this::identify);
     }
 
-    /** Returns trust in one gateway: for connections to it. */
-    public X509ExtendedTrustManager in(String id) {
+    /**
+     * Returns trust in one gateway: for connections to it.
+     *
+     * @param accepted takes it in each handshake
+     */
+    public X509ExtendedTrustManager in(String id, Consumer<Peer> accepted) {
         return new Trust(chain -> {
-            String found = identify(chain).id();
-            if (!found.equals(id)) {
+            Peer found = identify(chain);
+            if (!found.id().equals(id)) {
                 throw new CertificateRefusedException(
-                        Reason.CERTIFICATE_PROFILE, "expected the gateway " + id + ", found " + found);
+                        Reason.CERTIFICATE_PROFILE, "expected the gateway " + id + ", found " + found.id());
             }
+            accepted.accept(found);
         });
     }
 

@@ -40,7 +40,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private boolean isVerdictDue;
 
     private boolean isHalfClosed;
-    private boolean isOver;
+    private volatile boolean isOver;
 
     private KeepAliveService(
             Caller caller,
@@ -91,15 +91,15 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         }
         isVerdictDue = true;
         CompletableFuture<Optional<Heard>> outcome = patience.ask(() -> heard(id, request.getIncarnation()));
-        var unused = outcome.whenCompleteAsync(
-                (heard, failure) -> {
-                    if (failure != null) {
-                        refuse(failure.getCause() == null ? failure : failure.getCause());
-                    } else {
-                        answerLate(heard.orElse(null), id, request.getIncarnation());
-                    }
-                },
-                outcome.isDone() ? Runnable::run : late);
+        // A refusal may come on a thread that holds another stream's lock.
+        Executor refusing = outcome.isDone() ? Runnable::run : late;
+        var unused = outcome.whenComplete((heard, failure) -> {
+            if (failure != null) {
+                refusing.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
+            } else {
+                answerLate(heard.orElse(null), id, request.getIncarnation());
+            }
+        });
     }
 
     /** @param at when the heartbeat was recorded, on the clock of the beats */
@@ -107,6 +107,10 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
 
     /** Asks whoever decides now: that may change while a heartbeat waits. */
     private CompletableFuture<Optional<Heard>> heard(NodeId id, long incarnationNumber) {
+        if (isOver) {
+            // Its credentials may have been withdrawn while it waited (I2).
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         long now = leases.now();
         NamespaceLeases running = leases.find(caller.namespace());
         if (running == null) {
@@ -114,8 +118,10 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
                     .thenApply(session -> session.map(it -> new Heard(it, now)));
         }
         Optional<Lease> lease = Optional.ofNullable(running.find(id, incarnationNumber));
-        return running.outcome(lease.orElse(null), now)
-                .thenApply(counts -> lease.filter(it -> counts).map(it -> new Heard(it, now)));
+        CompletableFuture<Boolean> verdict = running.outcome(lease.orElse(null), now);
+        return verdict.thenApplyAsync(
+                counts -> lease.filter(it -> counts).map(it -> new Heard(it, now)),
+                verdict.isDone() ? Runnable::run : late); // not on the registry's writer
     }
 
     private void acknowledge(Lease lease, long now) {

@@ -143,6 +143,11 @@ public final class GrpcEndpoint implements AutoCloseable {
         return port;
     }
 
+    /** Accepts no more connections, and tells clients to make their next calls elsewhere (GOAWAY, RFC 9113 §6.8). */
+    public void stopAccepting() {
+        server.shutdown();
+    }
+
     /**
      * Accepts no more calls, lets the open ones continue for the drain time, then cancels them. Returns when all have
      * ended. If interrupted, cancels them at once.

@@ -9,12 +9,23 @@ import io.netty.handler.ssl.SslProvider;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.failure.RefusedException;
 import io.rollcall.server.identity.PeerTrust;
 import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Mutual TLS between gateways: this one's certificate for others, and the trust in theirs. Thread-safe. */
 public final class PeerTls {
+    private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
+
     /** Beyond gRPC's own 4 MiB: the reply to a registration lists all nodes. */
     static final int LARGEST_MESSAGE = 1 << 30;
 
@@ -23,6 +34,9 @@ public final class PeerTls {
     private final Clock clock;
     private final RenewableTls server;
     private volatile ServerCertificate own;
+
+    /** The connections to other gateways, each with the one that it has reached, once it has. */
+    private final Map<ManagedChannel, AtomicReference<PeerTrust.@Nullable Peer>> outgoing = new ConcurrentHashMap<>();
 
     /** @throws IllegalArgumentException if a file cannot be used; the message names it */
     public PeerTls(GatewayConfig config, PeerTrust trust, Clock clock) {
@@ -68,19 +82,35 @@ public final class PeerTls {
      * @param id the SPIFFE ID that its certificate must have
      */
     public ManagedChannel connect(HostPort address, String id) {
-        return NettyChannelBuilder.forAddress(address.host(), address.port())
-                .sslContext(client(id))
+        AtomicReference<PeerTrust.@Nullable Peer> reached = new AtomicReference<>();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(address.host(), address.port())
+                .sslContext(client(trust.in(id, reached::set)))
                 .maxInboundMessageSize(LARGEST_MESSAGE)
                 .directExecutor()
                 .build();
+        outgoing.put(channel, reached);
+        return channel;
     }
 
-    private SslContext client(String id) {
+    /** Closes the connections to gateways whose certificates were withdrawn or have expired since (I2). Call it every second. */
+    public void sweep() {
+        outgoing.keySet().removeIf(ManagedChannel::isTerminated);
+        outgoing.forEach((channel, reached) -> {
+            try {
+                Optional.ofNullable(reached.get()).ifPresent(PeerTrust.Peer::require);
+            } catch (RefusedException e) {
+                log.warn("the gateway at {} is asked no more: {}", channel.authority(), e.getMessage());
+                channel.shutdownNow();
+            }
+        });
+    }
+
+    private SslContext client(X509ExtendedTrustManager inPeer) {
         try {
             return GrpcSslContexts.configure(
                             SslContextBuilder.forClient().keyManager(own.key(), own.chain()), SslProvider.OPENSSL)
                     .keyStoreType(ServerTls.KEY_STORE_TYPE)
-                    .trustManager(trust.in(id))
+                    .trustManager(inPeer)
                     .build();
         } catch (SSLException e) {
             throw new IllegalStateException("a certificate that servers take is refused for clients", e);

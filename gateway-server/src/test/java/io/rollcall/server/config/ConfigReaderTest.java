@@ -3,6 +3,7 @@ package io.rollcall.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.net.URI;
@@ -32,13 +33,14 @@ class ConfigReaderTest {
     /** What nodes notice, and who they are; not where a gateway listens. */
     @Test
     void whatGatewaysMustHaveInCommon() throws IOException {
-        Map<String, String> common = read(LEAST).common();
-        assertThat(read(LEAST + "port: 9000").common()).isEqualTo(common);
-        assertThat(read(LEAST + "node-timeout: 61s").common())
-                .hasSameSizeAs(common)
-                .extracting("node-timeout")
-                .isNotEqualTo(common.get("node-timeout"));
-        assertThat(read(LEAST + "quota-nodes: 7").common().get("namespaces")).isNotEqualTo(common.get("namespaces"));
+        GatewayConfig started = read(LEAST);
+        GatewayConfig changed = read(LEAST + "port: 9000\nnode-timeout: 61s\nquota-nodes: 7");
+        Map<String, String> common = started.common(started);
+        assertThat(Maps.difference(common, changed.common(changed)).entriesDiffering())
+                .containsOnlyKeys("node-timeout", "quota-nodes");
+        assertThat(Maps.difference(common, started.common(changed)).entriesDiffering())
+                .as("after a reload")
+                .containsOnlyKeys("quota-nodes");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.failure.Patience;
+import io.rollcall.server.failure.SteppedPatience;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -11,6 +12,7 @@ import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.InMemoryStore;
 import io.rollcall.server.testing.ManualCall;
+import io.rollcall.server.testing.TestTenure;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
@@ -45,11 +47,15 @@ class KeepAliveServiceTest {
                 Clock.systemUTC(),
                 System::nanoTime);
         Registrations.register(registry.of(ALPHA), 1, 11);
+        open(Patience.NONE);
+    }
+
+    private void open(Patience patience) {
         stream = KeepAliveService.open(
                 new Caller.NodeCaller(ALPHA, NODE_1),
                 leases,
                 DistantLeases.NONE,
-                Patience.NONE,
+                patience,
                 new HeartbeatMessages(
                         registry,
                         new DuplicateNodes(new Alarms(Clock.systemUTC(), whose -> {}), Duration.ofSeconds(1), ticker)),
@@ -73,6 +79,21 @@ class KeepAliveServiceTest {
                     .isEqualTo(registry.of(ALPHA).state().revision());
             assertThat(answer.getRegistryId()).isEqualTo(registry.id());
         });
+    }
+
+    @Test
+    void i2_aHeldHeartbeat_whoseStreamWasEnded_keepsNoLease() {
+        SteppedPatience patience = new SteppedPatience(Duration.ofSeconds(7), ticker::nanos);
+        open(patience.patience());
+        leases.standsBy(ALPHA);
+        stream.onNext(beat(1, 11));
+        client.close();
+
+        leases.decides(ALPHA, registry.of(ALPHA).state(), new TestTenure(Duration.ZERO));
+        ticker.advance(Duration.ofSeconds(1));
+        patience.turn();
+        assertThat(lease().silence(ticker.nanos())).isPositive();
+        assertThat(client.answers).isEmpty();
     }
 
     /** A beat is to allocate next to nothing, and to tell of each change all the same. */

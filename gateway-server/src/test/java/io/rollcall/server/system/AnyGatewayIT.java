@@ -7,18 +7,23 @@ import static io.rollcall.server.system.NodeCalls.node;
 import static io.rollcall.server.system.NodeCalls.register;
 import static io.rollcall.server.system.NodeCalls.stub;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.HealthCheckRequest;
+import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeResponse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -199,8 +205,7 @@ class AnyGatewayIT {
             await("the silence of node 1")
                     .atMost(Duration.ofSeconds(17))
                     .until(() -> System.currentTimeMillis() / 1e3 - lastSeen(silent, 1) > 8);
-            await("the alarm").atMost(Duration.ofSeconds(20)).until(() -> other.process().lines().stream()
-                    .anyMatch(line -> line.contains("different settings: node-timeout")));
+            awaitLogged(other, "different settings: node-timeout");
 
             Instant ended = Instant.now();
             first.process().terminate();
@@ -213,6 +218,38 @@ class AnyGatewayIT {
         } finally {
             members.forEach(MemberNode::close);
         }
+    }
+
+    @Test
+    void aReloadedQuota_isCompared_andAnEdgeThatEnds_sendsItsNodesElsewhere(@TempDir Path dir) throws Exception {
+        String[] options = options("edge");
+        try (GatewayProcess first = GatewayProcess.start(
+                        dir.resolve("a"),
+                        Stream.concat(Stream.of(options), Stream.of("--quota-nodes", "77"))
+                                .toArray(String[]::new));
+                GatewayProcess edge = GatewayProcess.startBeside(first, dir.resolve("b"), options);
+                MemberChannel node = node(edge, 1)) {
+            awaitLogged(edge, "different settings: quota-nodes;");
+            Files.writeString(first.certs().configuration(), "quota-nodes: 77\n", StandardOpenOption.APPEND);
+            awaitLogged(edge, "all is well again (before: gateways on the same etcd");
+
+            register(node, 1, 11);
+            var stream = GatewayServiceGrpc.newBlockingV2Stub(node.channel()).keepAlive();
+            stream.write(HeartbeatRequest.newBuilder()
+                    .setNodeId(1)
+                    .setIncarnation(11)
+                    .build());
+            assertThat(stream.read().getStatus()).isEqualTo("acknowledged");
+            assertThat(edge.process().terminate()).isZero();
+            assertThatThrownBy(stream::read)
+                    .hasMessageContaining("UNAVAILABLE")
+                    .hasMessageContaining("connect to another");
+        }
+    }
+
+    private static void awaitLogged(GatewayProcess gateway, String words) {
+        await(words).atMost(Duration.ofSeconds(30)).until(() -> gateway.process().lines().stream()
+                .anyMatch(line -> line.contains(words)));
     }
 
     private static String[] with(String[] options, String name, String value) {

@@ -3,19 +3,13 @@ package io.rollcall.server.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,10 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class BalancerIT {
-    private static final Path DOCUMENT = Path.of("docs/balancer.md");
-    private static final Path FETCHED = Path.of("target/fetched");
-    private static final Pattern CONFIGURATION =
-            Pattern.compile("^```haproxy\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
     /** From where HAProxy connects to the gateway, while nodes are at 127.0.0.1. */
     private static final String BALANCER = "127.0.0.2";
@@ -55,56 +45,10 @@ class BalancerIT {
         gateway.close();
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
-    private static String program() {
-        return Stream.of(FETCHED.resolve("usr/sbin/haproxy"), Path.of("/usr/sbin/haproxy"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no haproxy (Debian's package of that name)"))
-                .toString();
-    }
-
-    /** The document's, with the addresses and files of this test. */
-    private static Path configuration(int port) throws IOException {
-        Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));
-        assertThat(documented.find()).isTrue();
-        String text = documented
-                .group(1)
-                .replace("bind :8090", "bind 127.0.0.1:" + port)
-                .replace("gateway-1.example:8090", "127.0.0.1:" + gateway.port() + " source " + BALANCER)
-                .replace("gateway-1.example", "localhost")
-                .replace("port 8443", "port " + gateway.console().replaceFirst(".*:", ""))
-                .replace(
-                        "gateway/ca.pem",
-                        gateway.certs().dir().resolve("gateway/ca.pem").toString());
-        return Files.writeString(dir.resolve("haproxy.cfg"), text);
-    }
-
-    private static Process balance(int port) throws IOException {
-        ProcessBuilder haproxy = new ProcessBuilder(
-                        program(), "-db", "-f", configuration(port).toString())
-                .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("haproxy.log").toFile());
-        try (Stream<Path> libraries = Files.exists(FETCHED) ? Files.walk(FETCHED.resolve("usr"), 3) : Stream.of()) {
-            List<String> places = libraries
-                    .filter(place -> place.toString().endsWith("-linux-gnu"))
-                    .map(place -> place.toAbsolutePath().toString())
-                    .toList();
-            haproxy.environment().put("LD_LIBRARY_PATH", String.join(File.pathSeparator, places));
-        }
-        return haproxy.start();
-    }
-
     @Test
     void aNodeBehindHaProxy_isServed_andTheAuditLogNamesItsOwnAddress() throws Exception {
-        int port = freePort();
-        Process haproxy = balance(port);
-        try (MemberChannel node = NodeCalls.nodeBy("localhost:" + port, gateway, 1);
+        try (HaProxy haproxy = new HaProxy(dir, List.of(gateway), BALANCER);
+                MemberChannel node = NodeCalls.nodeBy(haproxy.target(), gateway, 1);
                 MemberChannel direct = NodeCalls.node(gateway, 2)) {
             await().atMost(Duration.ofSeconds(20)).ignoreExceptions().until(() -> NodeCalls.listed(node)
                     .isEmpty());
@@ -117,9 +61,6 @@ class BalancerIT {
                             .path("from")
                             .asText())
                     .startsWith("127.0.0.1:");
-        } finally {
-            haproxy.destroy();
-            haproxy.waitFor();
         }
     }
 

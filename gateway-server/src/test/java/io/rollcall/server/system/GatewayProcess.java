@@ -37,16 +37,15 @@ final class GatewayProcess implements AutoCloseable {
     static final String MAIN = "io.rollcall.server.Main";
 
     /** What {@code scripts/run} starts a gateway with. */
-    private static final List<String> AS_SHIPPED = Stream.concat(
+    static final List<String> AS_SHIPPED = Stream.concat(
                     SharedClasses.options().stream(), Stream.of("@" + Checkout.path("gateway-server/jvm.options")))
             .toList();
 
     /** With the jars of an optional module, where its tests run. */
-    private static final String CLASS_PATH =
-            TARGET.resolve("rollcall-gateway-server.jar") + ":" + TARGET.resolve("lib") + "/*"
-                    + Optional.ofNullable(System.getProperty("rollcall.gateway.jars"))
-                            .map(more -> ":" + more)
-                            .orElse("");
+    static final String CLASS_PATH = TARGET.resolve("rollcall-gateway-server.jar") + ":" + TARGET.resolve("lib") + "/*"
+            + Optional.ofNullable(System.getProperty("rollcall.gateway.jars"))
+                    .map(more -> ":" + more)
+                    .orElse("");
 
     private static final List<NodeRange> USUAL = List.of(NodeRange.parse("alpha:1-5"), NodeRange.parse("beta:1-5"));
     private static final Pattern READY =
@@ -60,7 +59,8 @@ final class GatewayProcess implements AutoCloseable {
     private final String console;
     private final @Nullable String discovery;
 
-    private GatewayProcess(ChildProcess process, DevCerts certs, Path dataDir) {
+    /** Waits until one that was started is ready. */
+    GatewayProcess(ChildProcess process, DevCerts certs, Path dataDir) {
         this.process = process;
         this.certs = certs;
         this.dataDir = dataDir;

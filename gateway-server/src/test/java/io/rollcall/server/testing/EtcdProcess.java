@@ -94,7 +94,7 @@ public final class EtcdProcess implements AutoCloseable {
 
         private boolean isReady() {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), clients.port()), 200);
+                socket.connect(new InetSocketAddress(clients.host(), clients.port()), 200);
                 return true;
             } catch (IOException notYet) {
                 return false;
@@ -129,16 +129,21 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** @param directory for the members' files, which the caller deletes */
     public static EtcdProcess start(Path directory, int count, String... options) throws IOException {
-        return start(directory, count, "http", List.of(options), List.of());
+        return start(directory, count, "http", "127.0.0.1", List.of(options), List.of());
+    }
+
+    /** As {@link #start(Path, int, String...)}, for clients at another address of this machine. */
+    public static EtcdProcess startAt(String host, Path directory, int count) throws IOException {
+        return start(directory, count, "http", host, List.of(), List.of());
     }
 
     /** As {@link #start(Path, int, String...)}, one member that takes clients with certificates alone. */
     public static EtcdProcess start(Path directory, Tls tls) throws IOException {
-        return start(directory, 1, "https", tls.ofServer(), tls.ofClient());
+        return start(directory, 1, "https", "127.0.0.1", tls.ofServer(), tls.ofClient());
     }
 
     private static EtcdProcess start(
-            Path directory, int count, String scheme, List<String> options, List<String> ctlOptions)
+            Path directory, int count, String scheme, String host, List<String> options, List<String> ctlOptions)
             throws IOException {
         List<Integer> ports = freePorts(2 * count); // at once, or one might be given out twice
         List<Integer> peers = ports.subList(0, count);
@@ -148,7 +153,7 @@ public final class EtcdProcess implements AutoCloseable {
                 .collect(Collectors.joining(","));
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            String clientUrl = scheme + "://127.0.0.1:" + clients.get(i);
+            String clientUrl = scheme + "://" + host + ":" + clients.get(i);
             String peerUrl = "http://127.0.0.1:" + peers.get(i);
             List<String> command = new ArrayList<>(List.of(
                     program("etcd"),
@@ -162,8 +167,7 @@ public final class EtcdProcess implements AutoCloseable {
                     "--logger=zap",
                     "--log-level=warn"));
             command.addAll(options);
-            members.add(new Member(
-                    command, new HostPort("127.0.0.1", clients.get(i)), directory.resolve("m" + i + ".log")));
+            members.add(new Member(command, new HostPort(host, clients.get(i)), directory.resolve("m" + i + ".log")));
         }
         EtcdProcess etcd = new EtcdProcess(members, ctlOptions);
         etcd.awaitReady();

@@ -37,7 +37,9 @@ import io.rollcall.v1.HeartbeatResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -184,6 +186,25 @@ class PeerEndpointTest {
         Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(credential.certificate()));
         tls.renew();
         assertThat(refusal(peer)).isEqualTo(Status.Code.UNAUTHENTICATED);
+    }
+
+    @Test
+    void i2_aWithdrawnGateway_isAskedNoMore_onTheOpenConnectionToIt() throws Exception {
+        ManagedChannel peer = open(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        assertThat(callFor(NODE, peer)).isEqualTo("alpha/node/1");
+        tls.sweep();
+        assertThat(peer.isShutdown()).isFalse();
+
+        X509Certificate called = ServerCertificate.load(
+                        directory.resolve("gateway/peer/cert.pem"),
+                        directory.resolve("gateway/peer/key.pem"),
+                        Instant.now())
+                .chain()
+                .get(0);
+        Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(called));
+        tls.renew();
+        tls.sweep();
+        assertThat(peer.isShutdown()).isTrue();
     }
 
     /** Heartbeats come on one stream for as long as two gateways run. */

@@ -13,6 +13,8 @@ import io.rollcall.server.store.Row.LogEntryBody;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last commit in a namespace, as stored: the state apart from its nodes, and what has changed.
@@ -20,6 +22,7 @@ import java.util.List;
  * @param nodes how many there are, to detect a lost one
  * @param ended of how many nodes the ended sessions are known
  * @param entries the latest log entries, up to the revision
+ * @param format the {@link StoredFormat} of this commit and of the nodes that it wrote; null: the first
  */
 record Commit(
         long revision,
@@ -28,11 +31,13 @@ record Commit(
         Bootstrap bootstrap,
         LeaderRegister leader,
         List<Branches.Branch> branches,
-        List<LogEntryBody> entries) {
+        List<LogEntryBody> entries,
+        @Nullable Integer format) {
     private static final Row<Commit> ROW = new Row<>("commit", Commit.class);
 
     /** @param entries the latest log entries up to the state; may be empty */
-    static ByteString write(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) throws IOException {
+    static ByteString write(NamespaceName namespace, NamespaceState after, List<LogEntry> entries, int format)
+            throws IOException {
         Commit commit = new Commit(
                 after.revision(),
                 after.nodes().size(),
@@ -40,13 +45,16 @@ record Commit(
                 after.bootstrap(),
                 after.leader(),
                 after.branches().oldestFirst(),
-                entries.stream().map(LogEntryBody::of).toList());
+                entries.stream().map(LogEntryBody::of).toList(),
+                format == StoredFormat.FIRST ? null : format);
         return Sealed.write(ROW, namespace.value(), 0, commit);
     }
 
-    /** @throws IOException if it is damaged */
+    /** @throws IOException if it is damaged, or of a later version */
     static Commit read(NamespaceName namespace, ByteString value) throws IOException {
-        return Sealed.read(ROW, namespace.value(), 0, value);
+        Commit commit = Sealed.read(ROW, namespace.value(), 0, value);
+        StoredFormat.requireKnown(Objects.requireNonNullElse(commit.format, StoredFormat.FIRST));
+        return commit;
     }
 
     long firstRevision() {

@@ -11,6 +11,7 @@ import java.util.Optional;
  *
  * <pre>
  *   PREFIX w/meta           the registry's id
+ *          w/format         in which format it is written; missing: the first
  *          w/slot/2a        who decides for the namespaces of slot 42; deleted when its lease ends
  *          w/gateway/ID     a gateway that runs; deleted when its lease ends
  *          w/ns/alpha       the last commit: revision, leader, founder, and its log entries
@@ -38,6 +39,10 @@ record EtcdKeys(String prefix) {
 
     ByteString meta() {
         return key("w/meta");
+    }
+
+    ByteString format() {
+        return key("w/format");
     }
 
     ByteString slots() {

@@ -72,7 +72,7 @@ public final class EtcdRegistry {
                 bytes = 0;
             }
         }
-        rows.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of()), 0));
+        rows.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.FIRST), 0));
         write(rows);
     }
 

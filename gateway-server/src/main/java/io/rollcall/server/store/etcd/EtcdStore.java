@@ -59,6 +59,7 @@ public final class EtcdStore implements RegistryStore {
     private final Gateways gateways;
     private final GatewayLease lease;
     private final Slots slots;
+    private final StoredFormat format;
     /** By which this gateway commits, by slot. */
     private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
     /** Of a slot that it has not claimed yet. */
@@ -115,6 +116,7 @@ public final class EtcdStore implements RegistryStore {
         this.gateways = new Gateways(keys, gateway, waiting::nanos);
         this.lease = new GatewayLease(etcd, rules, waiting::nanos);
         this.slots = new Slots(rules, etcd, keys, gateway, lease, gateways, waiting::nanos, background, new Turns());
+        this.format = new StoredFormat(etcd, keys, rules.beforeAShare(), waiting::nanos);
         this.none = new Claim(0, RegistryIds.branch(random));
     }
 
@@ -136,6 +138,7 @@ public final class EtcdStore implements RegistryStore {
             Executor background)
             throws IOException {
         EtcdKeys keys = new EtcdKeys(prefix);
+        StoredFormat.requireKnown(keys, etcd.range(Requests.get(keys.format())).getKvsList());
         String registryId = registryId(etcd, keys, seen, random);
         Slots.freeOwn(etcd, keys, seen.gateway());
         return new EtcdStore(etcd, keys, seen.gateway(), registryId, rules, random, waiting, background);
@@ -228,6 +231,21 @@ public final class EtcdStore implements RegistryStore {
         return following != null && following.hasGoneBack();
     }
 
+    /** Returns whether the others write a format now that this version does not read: it changes nothing then. */
+    public boolean isOutdated() {
+        Replica following = replica;
+        return following != null && following.isOutdated();
+    }
+
+    /** Returns whether this gateway follows the others, and etcd has answered it within its lease and the grace. */
+    public boolean isConnected() {
+        return takesPart() && lease.present().covers(waiting.nanos());
+    }
+
+    private boolean takesPart() {
+        return !hasGoneBack() && !isOutdated();
+    }
+
     @Override
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
         Snapshot snapshot = Snapshot.read(etcd, keys);
@@ -238,7 +256,7 @@ public final class EtcdStore implements RegistryStore {
     @Override
     public void follow(Follower told) {
         follower = told;
-        Replica following = new Replica(etcd, keys, slots, gateways, told);
+        Replica following = new Replica(etcd, keys, slots, gateways, format, told);
         replica = following;
         following.begin(Objects.requireNonNull(loaded, "load() comes first"));
         loaded = null;
@@ -246,8 +264,9 @@ public final class EtcdStore implements RegistryStore {
 
     /** Keeps this gateway's claims. Call it several times a second, once this is followed; waits for etcd. */
     public void tick() throws IOException {
-        if (!hasGoneBack()) {
+        if (takesPart()) {
             slots.tick();
+            format.raise(gateways.commonFormat());
         }
     }
 
@@ -264,7 +283,9 @@ public final class EtcdStore implements RegistryStore {
 
     /** Tells the other gateways of this one, if it is time. Waits for etcd. */
     public void tell(Gateways.Gateway self) throws IOException {
-        gateways.tell(etcd, self, lease.present().id());
+        if (takesPart()) {
+            gateways.tell(etcd, self, lease.present().id());
+        }
     }
 
     /**
@@ -373,8 +394,10 @@ public final class EtcdStore implements RegistryStore {
                     changes.after().revision(),
                     changes.after().branch()));
             request.addCompare(Requests.isAt(key, following().lastCommit(changes.namespace())))
-                    .addSuccess(
-                            Requests.put(key, Commit.write(changes.namespace(), changes.after(), changes.entries()), 0))
+                    .addSuccess(Requests.put(
+                            key,
+                            Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written()),
+                            0))
                     .addFailure(Requests.read(key));
             for (NodeId id : ChangedNodes.of(changes.entries()).keySet()) {
                 request.addSuccess(node(changes, id));

@@ -55,6 +55,7 @@ public final class Gateways {
      * @param console where browsers connect
      * @param peers where other gateways connect; null: nowhere
      * @param peerId the SPIFFE ID that it shows there
+     * @param format the newest {@link StoredFormat} that it reads; 0: an earlier version does not tell
      * @param settings those that all must have in common, by name; null: an earlier version does not tell
      * @param isLeaving whether it ends, and claims no slots any more
      * @param behind how many changes of etcd it had still to follow
@@ -67,6 +68,7 @@ public final class Gateways {
             @Nullable HostPort peers,
             @Nullable String peerId,
             String version,
+            int format,
             Instant since,
             @Nullable Map<String, String> settings,
             boolean isLeaving,
@@ -74,7 +76,8 @@ public final class Gateways {
             Instant at) {
 
         Gateway behind(long changes) {
-            return new Gateway(id, nodes, console, peers, peerId, version, since, settings, isLeaving, changes, at);
+            return new Gateway(
+                    id, nodes, console, peers, peerId, version, format, since, settings, isLeaving, changes, at);
         }
     }
 
@@ -101,6 +104,21 @@ public final class Gateways {
         return Optional.ofNullable(running.get(id)).map(Running::gateway);
     }
 
+    /** Returns whether one with this SPIFFE ID runs. */
+    public boolean runs(String peerId) {
+        return running.values().stream()
+                .anyMatch(one -> peerId.equals(one.gateway().peerId()));
+    }
+
+    /** Returns the newest format that all of them read; the first while this one is off the record, as others may be then. */
+    int commonFormat() {
+        int least = running.values().stream()
+                .mapToInt(one -> one.gateway().format())
+                .min()
+                .orElse(0);
+        return running.containsKey(self) ? Math.max(least, StoredFormat.FIRST) : StoredFormat.FIRST;
+    }
+
     /** Returns the names of settings that another gateway has otherwise than this one. */
     public SortedSet<String> differingSettings(Map<String, String> own) {
         SortedSet<String> differing = new TreeSet<>();
@@ -113,6 +131,9 @@ public final class Gateways {
                     }
                 });
             }
+        }
+        if (differing.contains("namespace names")) {
+            differing.removeIf(name -> name.startsWith("quota-")); // they are compared for all namespaces at once
         }
         return differing;
     }

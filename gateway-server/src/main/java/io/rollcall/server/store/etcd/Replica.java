@@ -28,11 +28,13 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private final EtcdKeys keys;
     private final Slots slots;
     private final Gateways gateways;
+    private final StoredFormat format;
     private final Follower follower;
     private final Map<NamespaceName, Last> commits = new ConcurrentHashMap<>();
     private volatile Etcd.@Nullable Watching watching;
     private volatile boolean isOver;
     private volatile boolean wentBack;
+    private volatile boolean isOutdated;
 
     /**
      * The last commit of a namespace.
@@ -42,11 +44,12 @@ final class Replica implements Etcd.Listener, AutoCloseable {
      */
     private record Last(long at, long revision) {}
 
-    Replica(Etcd etcd, EtcdKeys keys, Slots slots, Gateways gateways, Follower follower) {
+    Replica(Etcd etcd, EtcdKeys keys, Slots slots, Gateways gateways, StoredFormat format, Follower follower) {
         this.etcd = etcd;
         this.keys = keys;
         this.slots = slots;
         this.gateways = gateways;
+        this.format = format;
         this.follower = follower;
     }
 
@@ -67,6 +70,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 }
             }
         }
+        snapshot.watched().forEach(format::take);
         gateways.begin(snapshot.watched());
         gateways.reached(snapshot.revision());
     }
@@ -93,6 +97,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         for (Event event : events) {
             try {
                 changed(event);
+            } catch (StoredFormat.TooNewException e) {
+                retire(e);
+                return;
             } catch (IOException e) {
                 log.error("a commit in etcd cannot be read; everything is read again", e);
                 readAgain();
@@ -114,6 +121,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             slots.changed(event);
         } else if (key.equals(keys.meta())) {
             stop("its registry has another id now");
+        } else if (key.equals(keys.format())) {
+            StoredFormat.requireKnown(keys, List.of(value));
+            format.take(value);
         } else {
             gateways.changed(event);
         }
@@ -153,6 +163,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 slots.read(snapshot.watched(), snapshot.revision());
                 watch(snapshot.revision() + 1);
                 return;
+            } catch (StoredFormat.TooNewException e) {
+                retire(e);
             } catch (IOException e) {
                 log.warn("etcd cannot be read; it is tried again", e);
                 Pauses.second();
@@ -171,6 +183,19 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         log.error(
                 "etcd was put back to an earlier state ({}); this gateway changes nothing until it is started again",
                 why);
+    }
+
+    /** The others have moved to a newer format while this gateway was off the record. */
+    private void retire(StoredFormat.TooNewException why) {
+        isOutdated = true;
+        slots.abandon();
+        close();
+        log.error("this gateway follows and changes nothing any more: {}", why.getMessage());
+    }
+
+    /** Returns whether the registry has a format now that this version does not read. */
+    boolean isOutdated() {
+        return isOutdated;
     }
 
     /** Returns whether etcd was put back to an earlier state since this gateway began. */

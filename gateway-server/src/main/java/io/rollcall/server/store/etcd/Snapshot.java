@@ -42,6 +42,7 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
     static Snapshot read(Etcd etcd, EtcdKeys keys) throws IOException {
         List<KeyValue> watched = new ArrayList<>();
         long revision = forEach(etcd, keys.watched(), 0, watched::add);
+        StoredFormat.requireKnown(keys, watched);
         Map<NamespaceName, Rows> rows = rows(etcd, keys, revision);
         Map<NamespaceName, NamespaceState> states = new HashMap<>();
         for (KeyValue value : watched) {

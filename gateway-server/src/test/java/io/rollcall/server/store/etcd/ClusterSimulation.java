@@ -8,13 +8,19 @@ import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
+import io.rollcall.peer.SilencesReply;
+import io.rollcall.peer.SilencesRequest;
+import io.rollcall.server.cluster.HeldCall;
+import io.rollcall.server.cluster.HoldingInterceptor;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
+import io.rollcall.server.failure.Refusal;
 import io.rollcall.server.failure.SteppedPatience;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.PassedHeartbeatsService;
 import io.rollcall.server.liveness.SteppedSweeper;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -25,6 +31,7 @@ import io.rollcall.server.registry.CommandOutcome;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
@@ -33,6 +40,7 @@ import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.SteppedRegistry;
 import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.testing.ManualCall;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -56,7 +64,8 @@ import org.jspecify.annotations.Nullable;
  * Several gateways on one etcd, in one thread and on one clock: the real registry, leases and store, and an etcd with
  * character. Requests are lost before or after they take effect, or take effect late; leases end early; the watch is late,
  * repeats itself and loses what was compacted; there is no quorum for a while; gateways die, end, pause, and are cut off in
- * the middle of a commit. Their clocks run up to a per cent apart.
+ * the middle of a commit. Their clocks run up to a per cent apart. Edges hold calls while credentials are withdrawn, and get the
+ * owners' digests of silent nodes late.
  *
  * <p>Whatever a gateway shows, answers or keeps on record is compared at once with what etcd has.
  */
@@ -328,6 +337,12 @@ final class ClusterSimulation {
             private long shown;
             private List<Long> intended = List.of();
 
+            /** When this process last had a sign of life of each node, and when its leases began; on its clock. */
+            private final Map<NodeId, Long> heardAt = new HashMap<>();
+
+            private long leasesFrom;
+            private List<SilencesReply> digestsUnderWay = List.of();
+
             Process() throws IOException {
                 store = EtcdStore.open(
                         connection,
@@ -340,6 +355,30 @@ final class ClusterSimulation {
                 registry = new SteppedRegistry(store, this, List.of(ALPHA), List.of(leases, this), Gateway.this::nanos);
                 shown = registry.registry().of(ALPHA).state().revision();
                 sweeper = new SteppedSweeper(registry.registry(), leases, SETTINGS, Gateway.this::nanos);
+            }
+
+            CompletableFuture<Boolean> beat(NodeId node, long incarnation) {
+                heardAt.put(node, nanos());
+                return leases.beat(ALPHA, node, incarnation);
+            }
+
+            /** Takes the digest that it asked for last, when it may decide itself, and asks for the next one. */
+            void exchangeDigests() {
+                digestsUnderWay.forEach(leases.distant()::told);
+                ManualCall<SilencesReply, SilencesReply> call = new ManualCall<>(reply -> reply);
+                decider().filter(owner -> owner != this).ifPresent(owner -> new PassedHeartbeatsService(
+                                owner.registry.registry(), owner.leases, GRACE, Runnable::run)
+                        .silences(SilencesRequest.getDefaultInstance(), call));
+                digestsUnderWay = call.answers;
+                registry.registry().of(ALPHA).state().nodes().values().forEach(this::requireRenewedByItsNode);
+            }
+
+            private void requireRenewedByItsNode(Node node) {
+                long unheard = nanos() - Math.max(leasesFrom, heardAt.getOrDefault(node.id(), 0L));
+                leases.silence(ALPHA, node.session())
+                        .ifPresent(silence -> require(
+                                silence.toNanos() >= unheard,
+                                "T2: the lease of node " + node.id() + " was renewed without a heartbeat"));
             }
 
             /** Returns the gateway that decides by what this one knows, if it can be asked. */
@@ -358,6 +397,7 @@ final class ClusterSimulation {
             @Override
             public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
                 takeovers++;
+                leasesFrom = nanos() + tenure.credit().toNanos();
                 branches.put(state.branches().current(), id);
                 note(Gateway.this + " decides at " + state.revision());
             }
@@ -374,6 +414,9 @@ final class ClusterSimulation {
                     return;
                 }
                 for (LogEntry entry : entries) {
+                    if (entry.change() instanceof Change.NodeChanged changed) {
+                        heardAt.put(changed.node().id(), nanos());
+                    }
                     Committed committed = truth.get(entry.revision());
                     require(
                             committed != null && committed.entry().equals(entry),
@@ -479,9 +522,23 @@ final class ClusterSimulation {
                 running.connection.deliver();
                 running.store.tick();
                 running.store.tell(new Gateways.Gateway(
-                        id, id, id, new HostPort(id, 1), id, "1", Instant.EPOCH, null, isLeaving, 0, Instant.EPOCH));
+                        id,
+                        id,
+                        id,
+                        new HostPort(id, 1),
+                        id,
+                        "1",
+                        StoredFormat.FIRST,
+                        Instant.EPOCH,
+                        null,
+                        isLeaving,
+                        0,
+                        Instant.EPOCH));
                 running.registry.turn();
                 running.patience.turn();
+                if (running == process && chance(0.1)) {
+                    running.exchangeDigests();
+                }
                 if (!isEnding) {
                     running.sweeper.sweep();
                 }
@@ -658,6 +715,7 @@ final class ClusterSimulation {
         private long incarnation = 1;
         private boolean isRegistered;
         private long silentUntil;
+        private long withdrawnUntil;
         private long seen;
         /** It stays where it is answered, as real clients do. */
         private Gateway target = gateways[random.nextInt(GATEWAYS)];
@@ -686,7 +744,10 @@ final class ClusterSimulation {
                 asked = null; // its deadline is over
                 goElsewhere();
             }
-            if (asked != null || now < silentUntil || chance(0.5)) {
+            if (chance(0.005)) {
+                withdrawnUntil = now + random.nextInt(20) * STEP;
+            }
+            if (asked != null || now < silentUntil || now < withdrawnUntil || chance(0.5)) {
                 return;
             }
             if (chance(0.01)) {
@@ -729,8 +790,7 @@ final class ClusterSimulation {
                 incarnation++;
                 isRegistered = false;
             } else {
-                asked = new Asked(
-                        passed(edge, decider -> decider.leases.beat(ALPHA, NodeId.of(node), present)), present, now);
+                asked = new Asked(passed(edge, decider -> decider.beat(NodeId.of(node), present)), present, now);
             }
             if (asked != null) {
                 look(asked);
@@ -742,11 +802,21 @@ final class ClusterSimulation {
         }
 
         /** Asks the gateway that decides by what the edge knows, for as long as it says that another one does. */
-        private static <R> CompletableFuture<R> passed(
+        private <R> CompletableFuture<R> passed(
                 Gateway.Process edge, Function<Gateway.Process, CompletableFuture<R>> question) {
-            return edge.patience.patience().ask(() -> edge.decider()
-                    .map(question)
-                    .orElseGet(() -> CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere())));
+            HoldingInterceptor holding = new HoldingInterceptor(edge.patience.patience(), (connection, identity) -> {
+                if (now < withdrawnUntil) {
+                    throw Refusal.CREDENTIAL_WITHDRAWN.because("in a simulation");
+                }
+            });
+            return HeldCall.through(holding, () -> {
+                require(
+                        now >= withdrawnUntil,
+                        "I2: a held call of node " + node + " was released with withdrawn credentials");
+                return edge.decider()
+                        .map(question)
+                        .orElseGet(() -> CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere()));
+            });
         }
 
         private void read(NamespaceRegistry alpha) {

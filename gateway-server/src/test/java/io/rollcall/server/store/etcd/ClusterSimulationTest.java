@@ -11,10 +11,11 @@ import org.slf4j.LoggerFactory;
 /**
  * {@link ClusterSimulation} with many seeds: 2,000, and 100,000 under {@code scripts/test --all}.
  *
- * <p>Planted bugs, each seen within 400 seeds: leases begin without credit; heartbeats are acknowledged without tenure; a
+ * <p>Planted bugs, each seen in the usual run: leases begin without credit; heartbeats are acknowledged without tenure; a
  * gateway decides before its claim has come back through the watch; a commit does not compare the claim, or not the last
  * commit; a commit in doubt is retracted; an older state is handed out; a session is reported as ended without asking etcd, or
- * by a gateway that does not decide; one that hands over goes on acknowledging.
+ * by a gateway that does not decide; one that hands over goes on acknowledging; a held call is released without its
+ * credentials being checked; a digest of silent nodes counts as a heartbeat of the others.
  */
 class ClusterSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("rollcall.all") ? 100_000 : 2_000;

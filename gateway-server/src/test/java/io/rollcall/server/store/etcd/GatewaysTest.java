@@ -20,6 +20,10 @@ class GatewaysTest {
     private record Later(String id, String nodes, HostPort peers, String newer, Instant since, Instant at) {}
 
     private void tell(String id, Map<String, String> settings, boolean isLeaving) throws IOException {
+        tell(id, StoredFormat.FIRST, settings, isLeaving);
+    }
+
+    private void tell(String id, int format, Map<String, String> settings, boolean isLeaving) throws IOException {
         new Gateways(keys, id, () -> etcd.now)
                 .tell(
                         etcd,
@@ -30,6 +34,7 @@ class GatewaysTest {
                                 new HostPort(id, 1),
                                 id,
                                 "1",
+                                format,
                                 Instant.EPOCH,
                                 settings,
                                 isLeaving,
@@ -89,5 +94,17 @@ class GatewaysTest {
         tell("b", Map.of(), false);
         assertThat(gateways.leasesAt(new HostPort("b", 1))).hasSize(1);
         assertThat(gateways.leasesAt(new HostPort("a", 1))).isEmpty();
+    }
+
+    @Test
+    void theCommonFormat_isTheLowest_ofThoseThatLeaveToo() throws IOException {
+        tell("b", 3, Map.of(), false);
+        assertThat(gateways.commonFormat()).as("off the record itself").isOne();
+        tell("a", 3, Map.of(), false);
+        assertThat(gateways.commonFormat()).isEqualTo(3);
+        tell("c", 2, Map.of(), true);
+        assertThat(gateways.commonFormat()).isEqualTo(2);
+        tell("d", 0, Map.of(), false);
+        assertThat(gateways.commonFormat()).as("with one that does not tell").isOne();
     }
 }

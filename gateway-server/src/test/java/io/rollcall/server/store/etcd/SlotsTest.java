@@ -68,6 +68,7 @@ class SlotsTest {
                             peers == null ? null : HostPort.parse(peers, 0),
                             peers,
                             "1",
+                            StoredFormat.FIRST,
                             Instant.EPOCH,
                             null,
                             isLeaving,
