@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -75,6 +76,19 @@ final class Etcd implements Registrations.Registering {
                 address.certificate().orElseThrow().toString(),
                 "--etcd-key",
                 address.key().orElseThrow().toString());
+    }
+
+    /** Returns the options of gateways that ask each other. The second one gets no share of the namespaces for six minutes. */
+    static List<String> asSharedStore(Path certs, int port) {
+        List<String> options = new ArrayList<>(asStore(certs, port));
+        options.addAll(Nodes.MAY_BE_SILENT);
+        options.addAll(List.of(
+                "--cluster-lease=1m",
+                "--peer-port=0",
+                "--peer-certificate=" + certs.resolve("gateway/peer/cert.pem"),
+                "--peer-key=" + certs.resolve("gateway/peer/key.pem"),
+                "--peer-ca=" + certs.resolve("gateway/ca.pem")));
+        return options;
     }
 
     static EtcdAddress address(Path certs, int port) {

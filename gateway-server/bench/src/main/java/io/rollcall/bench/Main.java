@@ -51,7 +51,10 @@ public final class Main {
         benchmarks.put("registrations", new Registrations(certs, scratch, baseline)::measure);
         benchmarks.put("etcd", new SharedRegistrations(certs, scratch)::measure);
         benchmarks.put("heartbeats", new Heartbeats(certs, scratch, baseline)::measure);
-        benchmarks.put("peers", new PeerHeartbeats(certs, scratch)::measure);
+        benchmarks.put("peers", new Peers(certs, scratch)::measure);
+        benchmarks.put(
+                "takeovers",
+                new Takeovers(certs, scratch, Boolean.getBoolean("rollcall.large") ? 1_000_000 : 100_000)::measure);
         benchmarks.put("lists", new Lists(certs, scratch, baseline)::measure);
         benchmarks.put("targets", new Targets(certs, scratch)::measure);
         benchmarks.put("watches", new Watches(certs, scratch, baseline)::measure);
