@@ -113,17 +113,16 @@ final class Memory {
     }
 
     private long connection(ServerProcess server) throws IOException, InterruptedException {
-        long few = withConnections(server, FIRST_CONNECTIONS);
-        long all = withConnections(server, Nodes.MOST);
-        return (all - few) / (Nodes.MOST - FIRST_CONNECTIONS);
+        try (Nodes nodes = new Nodes(certs, server.port(), FIRST_CONNECTIONS + Nodes.MOST)) {
+            long before = onceConnected(server, nodes.channels().subList(0, FIRST_CONNECTIONS));
+            return (onceConnected(server, nodes.channels()) - before) / Nodes.MOST;
+        }
     }
 
-    private long withConnections(ServerProcess server, int count) throws IOException, InterruptedException {
-        try (Nodes nodes = new Nodes(certs, server.port(), count)) {
-            for (ManagedChannel channel : nodes.channels()) {
-                ClientCalls.blockingUnaryCall(channel, HEALTH_CHECK, CallOptions.DEFAULT, new byte[0]);
-            }
-            return server.liveHeapBytes();
+    private static long onceConnected(ServerProcess server, List<ManagedChannel> channels) throws IOException {
+        for (ManagedChannel channel : channels) {
+            ClientCalls.blockingUnaryCall(channel, HEALTH_CHECK, CallOptions.DEFAULT, new byte[0]);
         }
+        return server.liveHeapBytes();
     }
 }

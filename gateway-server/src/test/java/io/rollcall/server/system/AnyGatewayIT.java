@@ -247,6 +247,21 @@ class AnyGatewayIT {
         }
     }
 
+    /** No commit fails here, which would tell it, too. */
+    @Test
+    void anIdleGatewayWithoutEtcd_isNotReady(@TempDir Path dir) throws Exception {
+        try (GatewayProcess gateway = GatewayProcess.start(dir, options("idle"))) {
+            gateway.awaitReadiness(200);
+            etcd.members().get(0).signal("STOP");
+            try {
+                gateway.awaitReadiness(503);
+            } finally {
+                etcd.members().get(0).signal("CONT");
+            }
+            gateway.awaitReadiness(200);
+        }
+    }
+
     private static void awaitLogged(GatewayProcess gateway, String words) {
         await(words).atMost(Duration.ofSeconds(30)).until(() -> gateway.process().lines().stream()
                 .anyMatch(line -> line.contains(words)));

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The usual run has 60 nodes and each fault once. {@code scripts/test --all} has 2,000, and each fault on each host.
  *
- * <p>Planted bugs: a gateway without etcd stays ready; a gateway writes its own newest format.
+ * <p>Planted bug: a gateway writes its own newest format.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class AnyGatewayMayBeLostIT {
@@ -132,7 +132,7 @@ class AnyGatewayMayBeLostIT {
                     .atMost(PATIENCE)
                     .until(() -> host.gateway().decidesFor() > 0);
             fault.accept(host);
-            host.awaitReadiness(200);
+            host.gateway().awaitReadiness(200);
         }
     }
 
@@ -157,7 +157,7 @@ class AnyGatewayMayBeLostIT {
     /** Nodes and the balancer still reach it, so it must send them away itself. */
     private void cutOffFromEtcd(GatewayHost host) throws Exception {
         host.host().cutOffFromEtcd(true);
-        host.awaitReadiness(503);
+        host.gateway().awaitReadiness(503);
         allGoOn(host + " without etcd");
         await("the alarm that the others refuse it")
                 .atMost(PATIENCE)
@@ -173,7 +173,7 @@ class AnyGatewayMayBeLostIT {
             assertThat(host.gateway().process().terminate()).isZero();
             allGoOn(host + " drained");
             host.start(nextBuild);
-            host.awaitReadiness(200);
+            host.gateway().awaitReadiness(200);
         }
         await("commits in the next format")
                 .atMost(PATIENCE)

@@ -1,19 +1,13 @@
 package io.rollcall.server.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,20 +76,6 @@ final class GatewayHost implements AutoCloseable {
 
     boolean hasLogged(String words) {
         return gateway.process().lines().stream().anyMatch(line -> line.contains(words));
-    }
-
-    /** Waits until {@code /readyz} answers with this status. */
-    void awaitReadiness(int status) throws Exception {
-        HttpClient client = ConsoleHttp.client(gateway);
-        HttpRequest probe = HttpRequest.newBuilder(URI.create(gateway.console() + "/readyz"))
-                .timeout(Duration.ofSeconds(5))
-                .build();
-        await(this + " to answer /readyz with " + status)
-                .atMost(Duration.ofMinutes(1))
-                .ignoreExceptions()
-                .until(() -> client.send(probe, HttpResponse.BodyHandlers.discarding())
-                                .statusCode()
-                        == status);
     }
 
     @Override

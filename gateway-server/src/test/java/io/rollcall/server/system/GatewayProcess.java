@@ -8,6 +8,10 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.CrashingGateway;
 import io.rollcall.server.FaultyGateway;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,6 +154,20 @@ final class GatewayProcess implements AutoCloseable {
                         () -> lastShare().filter(line -> decidesFor() == SLOTS).map(GatewayProcess::time),
                         taken -> taken.filter(after::isBefore).isPresent())
                 .orElseThrow();
+    }
+
+    /** Waits until {@code /readyz} answers with this status. */
+    void awaitReadiness(int status) throws Exception {
+        HttpClient client = ConsoleHttp.client(this);
+        HttpRequest probe = HttpRequest.newBuilder(URI.create(console + "/readyz"))
+                .timeout(Duration.ofSeconds(5))
+                .build();
+        await(target + " to answer /readyz with " + status)
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> client.send(probe, HttpResponse.BodyHandlers.discarding())
+                                .statusCode()
+                        == status);
     }
 
     private static Instant time(String line) {
