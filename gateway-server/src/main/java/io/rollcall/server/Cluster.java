@@ -99,7 +99,6 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
             Alarms alarms,
             Closer closer)
             throws IOException {
-
         this.clock = clock;
         this.since = clock.instant();
         this.started = config;

@@ -144,7 +144,10 @@ public final class Gateway implements AutoCloseable {
         closer.register(base.watchdog).start();
     }
 
-    /** Ends the streams of heartbeats, which would stay until they are cut. GOAWAY comes first, so that none is opened here again. */
+    /**
+     * Ends the streams of heartbeats, which would stay until they are cut. GOAWAY comes first, so that none is opened here
+     * again.
+     */
     private void sendNodesElsewhere() {
         nodes.endpoint.stopAccepting();
         callers.connections.endStreams(
@@ -184,6 +187,7 @@ public final class Gateway implements AutoCloseable {
                 new Threads.Repeated(parts.lost::expire, FIVE_SECONDS),
                 new Threads.Repeated(parts.duplicates::look, TWO_SECONDS),
                 new Threads.Repeated(this::tellWhetherNodesAreServed, Duration.ofMillis(200)),
+                new Threads.Repeated(this::retireIfOutdated, Duration.ofMillis(200)),
                 new Threads.Repeated(nodes.memory::look, FIVE_SECONDS),
                 new Threads.Repeated(this::sample, LastHour.INTERVAL),
                 new Threads.Repeated(base.openFiles::look, ONE_SECOND));
@@ -193,8 +197,12 @@ public final class Gateway implements AutoCloseable {
         boolean canPassOn =
                 peers.isPresent() && !base.cluster.orElseThrow().others().isEmpty();
         base.serving.ofNodes((parts.registry.decides() || canPassOn) && !base.isCutOff());
+    }
+
+    /** A gateway that cannot read what the others write would let its watchers wait for ever. */
+    private void retireIfOutdated() {
         if (base.cluster.isPresent() && base.cluster.get().registry.isOutdated()) {
-            sendNodesElsewhere(); // its watchers would wait for ever
+            sendNodesElsewhere();
         }
     }
 

@@ -86,19 +86,7 @@ final class NodesPort {
                 parts.duplicates,
                 base.threads.lists);
         ConnectionIdentifier connections = new ConnectionIdentifier(callers.authenticator, sockets::hangUp);
-        gateway = gateway(
-                config,
-                base,
-                callers,
-                parts,
-                heartbeats,
-                namespace -> !base.isCutOff()
-                        && (namespace.isDecidedHere()
-                                || (peers.isPresent()
-                                        && base.cluster
-                                                .orElseThrow()
-                                                .of(namespace.name())
-                                                .isPresent())));
+        gateway = gateway(config, base, callers, parts, heartbeats, namespace -> takesChanges(namespace, base, peers));
         List<ServerServiceDefinition> services = new ArrayList<>(mesh.services());
         services.addAll(services(base, parts, connections, peers));
         permissions.requireAll(services);
@@ -126,6 +114,13 @@ final class NodesPort {
                 services,
                 tracers,
                 base.clock);
+    }
+
+    /** Returns whether this gateway decides for the namespace, or can pass its changes on. */
+    private static boolean takesChanges(NamespaceRegistry namespace, Foundation base, Optional<Peers> peers) {
+        boolean canPassOn = peers.isPresent()
+                && base.cluster.orElseThrow().of(namespace.name()).isPresent();
+        return !base.isCutOff() && (namespace.isDecidedHere() || canPassOn);
     }
 
     private static BindableService gateway(

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the live heap that a registered node takes, after one list of all, and an idle connection, beside the baseline, the ceiling and ZooKeeper. */
+/**
+ * Measures the live heap of a registered node, after one list of all, and of an idle connection. Beside the gateway: the
+ * baseline, the ceiling and ZooKeeper.
+ */
 final class Memory {
     private static final int[] NODES = {100_000, 1_000_000};
     private static final int PAGE = 10_000;

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Passes heartbeats on to another gateway. What comes until a message is answered goes together in the next one, so the cost of
  * each falls as there are more.
  *
- * <p>Thread-safe. The thread that finds something to send sends it: waking another one costs more than a heartbeat.
+ * <p>Thread-safe. It has no thread of its own: the thread that finds something to send sends it.
  */
 final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PassedHeartbeats.class);
@@ -194,7 +194,6 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
     @Override
     public void close() {
         isOver = true;
-
         refuseAll();
     }
 

@@ -31,7 +31,6 @@ final class PeerLink implements AutoCloseable {
     /** @param broke is told if the other gateway ends it */
     PeerLink(ManagedChannel channel, LongSupplier nanos, Runnable broke) {
         this.channel = channel;
-
         this.heartbeats = new PassedHeartbeats(PeerServiceGrpc.newStub(channel), nanos, broke);
     }
 
@@ -78,8 +77,9 @@ final class PeerLink implements AutoCloseable {
     }
 
     /**
-     * Returns the refusal of a call that was passed on, as its caller is to get it; empty: the other gateway sent none. This gateway
-     * has accepted the caller, so a refusal of credentials or rights is about this gateway, which may be off the record for a moment.
+     * Returns the refusal of a call that was passed on, as its caller is to get it; empty: the other gateway sent none.
+     * This gateway has accepted the caller, so a refusal of credentials or rights is about this gateway, whose record in
+     * etcd may be missing for a moment.
      */
     static Optional<RefusedException> refusal(Status status, Metadata trailers) {
         return RefusalStatus.refusal(status, trailers)
