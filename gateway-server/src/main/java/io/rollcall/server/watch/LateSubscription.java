@@ -27,9 +27,9 @@ final class LateSubscription {
         }
     }
 
-    synchronized void wake() {
+    synchronized void ready() {
         if (subscription != null) {
-            subscription.wake();
+            subscription.ready();
         }
     }
 }

@@ -21,13 +21,16 @@ final class Subscription extends Watcher {
     private final WatchSink sink;
     private final LongSupplier nanos;
 
+    /** The revision that the watcher has; -1 until its snapshot is complete. */
     private long cursor;
+
     private @Nullable String resyncBecause;
     private @Nullable NamespaceState snapshot;
     private int lastNode;
 
     private volatile boolean isProgressDue;
     private volatile long lastSent;
+    private volatile boolean awaitsReady;
 
     Subscription(History history, ResumePoint from, WatchSink sink, LongSupplier nanos) {
         super(history);
@@ -48,6 +51,13 @@ final class Subscription extends Watcher {
         }
     }
 
+    /** Goes on if a message had to wait. The sink becomes ready after each message, mostly with nothing left to send. */
+    void ready() {
+        if (awaitsReady) {
+            wake();
+        }
+    }
+
     @Override
     protected void refuse(RefusedException why) {
         sink.refuse(why);
@@ -56,11 +66,24 @@ final class Subscription extends Watcher {
     @Override
     protected boolean sendNext() {
         dropOutdatedSnapshot();
-        if (!sink.isReady() || !sendWhatIsDue()) {
+        if (!isAnythingDue() || !isSinkReady() || !sendWhatIsDue()) {
             return false;
         }
         isProgressDue = false;
         lastSent = nanos.getAsLong();
+        return true;
+    }
+
+    private boolean isAnythingDue() {
+        return isProgressDue || cursor != history.state().revision();
+    }
+
+    private boolean isSinkReady() {
+        awaitsReady = true; // before the question: the sink may become ready right after its answer
+        if (!sink.isReady()) {
+            return false;
+        }
+        awaitsReady = false;
         return true;
     }
 

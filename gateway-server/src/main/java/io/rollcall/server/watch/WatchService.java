@@ -52,7 +52,7 @@ public final class WatchService {
         LateSubscription subscription = new LateSubscription();
         stream.setOnCancelHandler(subscription::end);
         stream.setOnCloseHandler(subscription::end); // also ended when its credentials end
-        stream.setOnReadyHandler(subscription::wake);
+        stream.setOnReadyHandler(subscription::ready);
         var unused = subscribed.thenAccept(subscription::begin).exceptionally(failure -> {
             reply.onError(failure.getCause() == null ? failure : failure.getCause());
             return null;

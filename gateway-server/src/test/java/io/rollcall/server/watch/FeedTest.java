@@ -172,7 +172,7 @@ class FeedTest {
         alpha.change(3);
         pool.runAll();
         sink.room = 100;
-        subscription.wake();
+        subscription.ready();
         pool.runAll();
         assertThat(sink.words)
                 .containsExactly(
@@ -193,7 +193,7 @@ class FeedTest {
         alpha.change(HELD + 1);
         pool.runAll();
         sink.room = 100;
-        subscription.wake();
+        subscription.ready();
         pool.runAll();
         alpha.change(1);
         pool.runAll();
@@ -261,7 +261,7 @@ class FeedTest {
         pool.runAll();
         assertThat(subscription.holdsState()).isFalse();
         sink.room = 100;
-        subscription.wake();
+        subscription.ready();
         pool.runAll();
         assertThat(sink.words)
                 .containsExactly(
@@ -399,6 +399,26 @@ class FeedTest {
         left.end();
         left.begin(feed.subscribe(HandWrittenNamespace.NAME, ResumePoint.snapshot(), new RecordingSink()));
         assertThat(feed.watchers(HandWrittenNamespace.NAME)).isZero();
+    }
+
+    /** A real stream is not ready after each message, and reports that it is ready when the message has left. */
+    @Test
+    void aSinkThatBecomesReady_costsATask_onlyIfAMessageWaits() {
+        RecordingSink sink = new RecordingSink();
+        sink.room = 1;
+        Subscription subscription = watch(ResumePoint.snapshot(), sink);
+        subscription.ready();
+        assertThat(pool.waiting()).isZero();
+
+        alpha.change(1);
+        pool.runAll();
+        sink.room = 1;
+        subscription.ready();
+        pool.runAll();
+        assertThat(sink.revisions).containsExactly(1L);
+
+        subscription.ready();
+        assertThat(pool.waiting()).isZero();
     }
 
     @Test
