@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.grpc.EncodedLists;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * ≥; a second claimant of a term accepted; a report without a term accepted after one with; a leader kept when its node
  * registers anew, is removed or expires; an ended incarnation accepted again, also where only the newest is remembered;
  * a verdict on an ended session that hits its successor; a lease ended though its node stays live; a suspected count
- * not decreased; a revision left out.
+ * not decreased; a revision left out; an entry that keeps its encoding when it changes.
  */
 class RegistryModelTest {
     private static final int COMMANDS = 150_000;
@@ -53,6 +55,7 @@ class RegistryModelTest {
         private final RandomCommands commands;
         private final DecidedNamespace server = new DecidedNamespace();
         private final RegistryInvariants invariants = new RegistryInvariants();
+        private final EncodedLists lists = new EncodedLists();
         private final Map<NamespaceState, String> old = new LinkedHashMap<>();
         private final Deque<String> last = new ArrayDeque<>();
 
@@ -70,7 +73,7 @@ class RegistryModelTest {
                 }
                 theOldStates_areWhatTheyWere();
                 theHistory_replaysToTheState();
-            } catch (AssertionError | RuntimeException e) {
+            } catch (AssertionError | IOException | RuntimeException e) {
                 throw new AssertionError(
                         e.getMessage() + "\nrepeat with -Drollcall.seed=" + seed + "; the last commands:\n"
                                 + String.join("\n", last),
@@ -79,7 +82,7 @@ class RegistryModelTest {
             return length;
         }
 
-        private void step(int now) {
+        private void step(int now) throws IOException {
             ModelCommand command = commands.next();
             remember(now + ": " + command);
             NamespaceState before = server.state();
@@ -97,6 +100,7 @@ class RegistryModelTest {
             if (view.equals(viewBefore) && !reply.startsWith("registered")) {
                 assertThat(after.revision()).as("revision, of no change").isEqualTo(before.revision());
             }
+            lists.check(after);
             nameTheSession(command, reply);
             invariants.check(
                     command,
