@@ -46,6 +46,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class Gateway implements AutoCloseable {
+    private static final Duration FIFTH_OF_A_SECOND = Duration.ofMillis(200);
     private static final Duration ONE_SECOND = Duration.ofSeconds(1);
     private static final Duration TWO_SECONDS = Duration.ofSeconds(2);
     private static final Duration FIVE_SECONDS = Duration.ofSeconds(5);
@@ -186,8 +187,8 @@ public final class Gateway implements AutoCloseable {
                 new Threads.Repeated(parts.feed::markProgress, FIVE_SECONDS),
                 new Threads.Repeated(parts.lost::expire, FIVE_SECONDS),
                 new Threads.Repeated(parts.duplicates::look, TWO_SECONDS),
-                new Threads.Repeated(this::tellWhetherNodesAreServed, Duration.ofMillis(200)),
-                new Threads.Repeated(this::retireIfOutdated, Duration.ofMillis(200)),
+                new Threads.Repeated(this::tellWhetherNodesAreServed, FIFTH_OF_A_SECOND),
+                new Threads.Repeated(this::retireIfOutdated, FIFTH_OF_A_SECOND),
                 new Threads.Repeated(nodes.memory::look, FIVE_SECONDS),
                 new Threads.Repeated(this::sample, LastHour.INTERVAL),
                 new Threads.Repeated(base.openFiles::look, ONE_SECOND));
