@@ -53,8 +53,8 @@
 
     <!-- Empty unless a module adds its own; surefire and failsafe read it. -->
     <test.jvm.flags/>
-    <!-- Most code of a test runs a few times: optimizing it takes more processor time than it saves. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Most code of a test runs a few times: optimizing it takes more processor time than it saves, and so does G1. -->
+    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.tuning>
     <!-- Tests tagged "long" run under scripts/test only with its option all, which names no tag here. -->
     <test.left.out>long</test.left.out>
     <!-- Empty: all system tests. -->
@@ -428,7 +428,7 @@
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             </systemPropertyVariables>
             <forkCount>${test.jvms}</forkCount>
-            <argLine>-Xmx2g ${test.jit} ${test.jvm.flags}</argLine>
+            <argLine>-Xmx2g ${test.jvm.tuning} ${test.jvm.flags}</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -438,7 +438,7 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${test.jvms}</forkCount>
-            <argLine>-Xmx2g ${test.jit} ${test.jvm.flags}</argLine>
+            <argLine>-Xmx2g ${test.jvm.tuning} ${test.jvm.flags}</argLine>
             <groups>${test.system.only}</groups>
             <excludedGroups>${test.left.out}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -269,7 +270,8 @@ class ClusterFaultsIT {
         }
     }
 
-    /** One after the other, so that the leader is among them. */
+    /** One after the other, so that the leader is among them. The sample is {@link AnyGatewayMayBeLostIT}, which kills one. */
+    @Tag("long")
     @Test
     void d1_membersOfEtcd_areKilledAndStopped_whileChangesGoOn() throws Exception {
         begin(UNHURRIED);

@@ -195,7 +195,7 @@ class CrashIT {
         try (GatewayProcess gateway = GatewayProcess.start(dir, GatewayProcess.UNHURRIED)) {
             check(gateway); // both watchers begin with nothing
         }
-        for (int commit : ALL ? List.of(1, 7, 40) : SharedEtcd.isAskedFor() ? List.of(7) : List.of(1, 40)) {
+        for (int commit : ALL ? List.of(1, 7, 40) : List.of(7)) {
             try (GatewayProcess gateway = GatewayProcess.startCrashing(dir, point, commit)) {
                 liveUntil(gateway, random, () -> assertThat(gateway.process().exitCode())
                         .isEqualTo(CrashingGateway.EXIT_CODE));

@@ -39,7 +39,7 @@ class SlowStrangersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /** Right passwords while others guess; an ordinary run has a sample of them. */
-    private static final int ATTEMPTS = Boolean.getBoolean("rollcall.all") ? 22 : 8;
+    private static final int ATTEMPTS = Boolean.getBoolean("rollcall.all") ? 22 : 4;
 
     private static final String ME = "127.0.0.1";
     private static final String NEW_HERE = "127.0.0.99";
