@@ -12,6 +12,7 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.Tenure;
 import io.rollcall.server.store.ChangedNodes;
 import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.watchdog.OutOfMemory;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -304,7 +305,13 @@ public final class EtcdStore implements RegistryStore {
             throw new IOException("another gateway decides now");
         }
         pending = prepare(batch);
-        PendingCommit.Outcome outcome = settlePending(true);
+        PendingCommit.Outcome outcome;
+        try {
+            outcome = settlePending(true);
+        } catch (RuntimeException | Error e) {
+            OutOfMemory.endProcessIf(e);
+            throw new CommitInDoubtException("a commit failed that may have reached etcd (" + e + ")", e);
+        }
         if (!outcome.isCommitted()) {
             throw new IOException("the commit had no effect: " + outcome.refusal());
         }
@@ -346,6 +353,10 @@ public final class EtcdStore implements RegistryStore {
                     return settled(commit, new PendingCommit.Outcome(0, List.of(), String.valueOf(e.getMessage())));
                 }
                 last = e;
+            } catch (IOException e) {
+                throw mayBeUnderWay
+                        ? new CommitInDoubtException("etcd's answer to a commit cannot be read (" + e + ")", e)
+                        : e;
             }
         } while (pause() && waiting.nanos() - begun < LONGEST_COMMIT.toNanos());
         throw new CommitInDoubtException(
@@ -366,12 +377,12 @@ public final class EtcdStore implements RegistryStore {
     }
 
     private PendingCommit.Outcome settled(PendingCommit commit, PendingCommit.Outcome outcome) {
-        pending = null;
         if (outcome.at() > 0) {
             commit.changes()
                     .forEach(change -> following().committed(change.namespace(), outcome.at(), change.revision()));
         }
         outcome.lost().forEach(slots::lose);
+        pending = null;
         return outcome;
     }
 

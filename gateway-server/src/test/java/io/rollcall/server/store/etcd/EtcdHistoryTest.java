@@ -15,7 +15,7 @@ class EtcdHistoryTest {
     }
 
     private void change(String key) {
-        etcd.txn(TxnRequest.newBuilder()
+        etcd.etcd.txn(TxnRequest.newBuilder()
                 .addSuccess(Requests.put(ByteString.copyFromUtf8(key), ByteString.EMPTY, 0))
                 .build());
     }

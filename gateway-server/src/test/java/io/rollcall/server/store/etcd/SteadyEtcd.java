@@ -27,7 +27,7 @@ class SteadyEtcd implements Etcd {
     }
 
     @Override
-    public TxnResponse txn(TxnRequest request) {
+    public TxnResponse txn(TxnRequest request) throws EtcdException {
         return etcd.txn(request);
     }
 

@@ -1,0 +1,103 @@
+package io.rollcall.server.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
+import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.identity.Caller;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.AuditSink;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.SteppedRegistry;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A commit that has reached etcd must not count as failed, whatever happens to its answer (D2). */
+class CommitInDoubtTest {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+    private static final CallIdentity CALLER =
+            new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "", "", "", "");
+
+    /** What becomes of the answer to a transaction. */
+    private interface Fault {
+        TxnResponse hit(TxnResponse answer) throws EtcdException;
+    }
+
+    private final Queue<Fault> faults = new ArrayDeque<>();
+    private final EtcdKeys keys = new EtcdKeys("/rollcall/");
+    private final SteadyEtcd connection = new SteadyEtcd() {
+        @Override
+        public TxnResponse txn(TxnRequest request) throws EtcdException {
+            TxnResponse answer = super.txn(request);
+            return faults.isEmpty() ? answer : faults.remove().hit(answer);
+        }
+    };
+    private SteppedRegistry registry;
+
+    @BeforeEach
+    void decide() throws IOException {
+        EtcdStore store = EtcdStore.open(
+                connection,
+                keys.prefix(),
+                SeenRevision.of("a"),
+                SlotRules.of(Duration.ofMinutes(5), Duration.ZERO),
+                new SecureRandom(),
+                EtcdStore.Waiting.real(() -> connection.now),
+                Runnable::run);
+        registry = new SteppedRegistry(store, AuditSink.NONE, List.of(ALPHA), List.of(), () -> connection.now);
+        long before = connection.etcd.revision();
+        store.tick();
+        connection
+                .listeners
+                .get(connection.listeners.size() - 1)
+                .changed(connection.etcd.since(keys.watched(), before + 1));
+        registry.turn();
+        assertThat(registry.registry().of(ALPHA).isDecidedHere()).isTrue();
+    }
+
+    @Test
+    void anUnexpectedException_leavesItInDoubt() {
+        faults.add(answer -> {
+            throw new IllegalStateException("a defect");
+        });
+        assertIsAppliedOnceSettled();
+    }
+
+    @Test
+    void anUnreadableAnswerToItsRepetition_leavesItInDoubt() {
+        faults.add(answer -> {
+            throw new EtcdException("no answer", false, new IOException("in a test"));
+        });
+        faults.add(answer -> {
+            TxnResponse.Builder garbled = answer.toBuilder();
+            garbled.getResponsesBuilder(answer.getResponsesCount() - 1)
+                    .getResponseRangeBuilder()
+                    .getKvsBuilder(0)
+                    .setValue(ByteString.copyFromUtf8("{"));
+            return garbled.build();
+        });
+        assertIsAppliedOnceSettled();
+    }
+
+    private void assertIsAppliedOnceSettled() {
+        NamespaceRegistry alpha = registry.registry().of(ALPHA);
+        CompletableFuture<?> reply = alpha.submit(CALLER, Registrations.command(1, 1));
+        registry.turn();
+        assertThat(faults).isEmpty();
+        assertThat(reply).isCompletedExceptionally();
+
+        registry.turn();
+        assertThat(alpha.state().node(NodeId.of(1))).isPresent();
+    }
+}
