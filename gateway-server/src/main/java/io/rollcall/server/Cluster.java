@@ -5,8 +5,8 @@ import io.rollcall.adminui.ConsoleReports.SharingGateway;
 import io.rollcall.adminui.ConsoleStore;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.cluster.DecidingPeers;
 import io.rollcall.server.cluster.PeerAddress;
+import io.rollcall.server.cluster.PeerLinks;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Version;
@@ -20,6 +20,7 @@ import io.rollcall.server.store.etcd.EtcdConsoleStore;
 import io.rollcall.server.store.etcd.EtcdHistory;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.Gateways.Gateway;
+import io.rollcall.server.store.etcd.Reachability;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.etcd.SlotRules;
 import io.rollcall.server.store.etcd.StoredFormat;
@@ -46,6 +47,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * This gateway's part among those that share an etcd: the registry and the console's records there, its claims to decide,
  * what it tells the others of itself, and the {@link EtcdCare}.
  */
-final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable {
+final class Cluster implements PeerLinks.Membership, Reloadable, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration LOOK = Duration.ofSeconds(10);
@@ -85,6 +87,7 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
     /** Those that all gateways must have in common, as they are in force. */
     private volatile Map<String, String> settings;
 
+    private volatile Reachability reachability = Reachability.FULL;
     private volatile boolean isLeaving;
     private volatile @Nullable Registry followed;
     private boolean isAnswering = true;
@@ -163,6 +166,25 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
         peers = new HostPort(reachable(host), port);
     }
 
+    /** Tells the other gateways, from now on, which of them this one does not reach. */
+    void report(Reachability found) {
+        reachability = found;
+    }
+
+    /** Returns whether this gateway has lost touch with etcd, or has stepped down. */
+    boolean isCutOff() {
+        return !registry.isConnected() || registry.hasSteppedDown();
+    }
+
+    /** Returns whether another gateway decides for anything, and has a port for peers. */
+    boolean hasDecidingPeer() {
+        return decidingPeers().findAny().isPresent();
+    }
+
+    private Stream<PeerAddress> decidingPeers() {
+        return registry.deciders().stream().flatMap(decider -> peer(decider).stream());
+    }
+
     @Override
     public Optional<PeerAddress> of(NamespaceName namespace) {
         return peer(registry.decider(namespace));
@@ -170,8 +192,8 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
 
     @Override
     public Set<PeerAddress> others() {
-        return registry.deciders().stream()
-                .flatMap(decider -> peer(decider).stream())
+        return registry.gateways().all().stream()
+                .flatMap(gateway -> peer(gateway.id()).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -188,7 +210,7 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
     }
 
     private void replaceIfGone(HostPort peer) {
-        if (others().stream().anyMatch(other -> other.address().equals(peer)) && refusesConnections(peer)) {
+        if (decidingPeers().anyMatch(other -> other.address().equals(peer)) && refusesConnections(peer)) {
             log.info("the gateway at {} is gone", peer);
             try {
                 registry.endLease(peer);
@@ -210,10 +232,10 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
         }
     }
 
-    private Optional<PeerAddress> peer(String decider) {
-        return decider.equals(seen.gateway())
+    private Optional<PeerAddress> peer(String gateway) {
+        return gateway.equals(seen.gateway())
                 ? Optional.empty()
-                : registry.gateways().find(decider).flatMap(Cluster::address);
+                : registry.gateways().find(gateway).flatMap(Cluster::address);
     }
 
     private static Optional<PeerAddress> address(Gateway gateway) {
@@ -276,7 +298,8 @@ final class Cluster implements DecidingPeers.Deciders, Reloadable, AutoCloseable
                         StoredFormat.newest(),
                         since,
                         settings,
-                        isLeaving,
+                        reachability,
+                        isLeaving || registry.hasSteppedDown(),
                         0,
                         clock.instant()));
             }

@@ -71,8 +71,8 @@ final class Foundation {
         threads = closer.register(new Threads(watchdog));
     }
 
-    /** Returns whether it has a shared store, and has lost touch with it: it neither decides then, nor knows who does. */
+    /** Returns whether it has lost touch with a shared store, or with the gateways that decide: nodes must go elsewhere. */
     boolean isCutOff() {
-        return cluster.isPresent() && !cluster.get().registry.isConnected();
+        return cluster.isPresent() && cluster.get().isCutOff();
     }
 }

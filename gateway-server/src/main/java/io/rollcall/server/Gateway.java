@@ -76,7 +76,7 @@ public final class Gateway implements AutoCloseable {
         this.nodes = new NodesPort(config, base, callers, parts, mesh, peers, closer);
         RegistryActions actions = new RegistryActions(
                 parts.registry,
-                peers.<DistantRegistry>map(it -> it.deciders::act).orElse(DistantRegistry.NONE),
+                peers.<DistantRegistry>map(it -> it.links::act).orElse(DistantRegistry.NONE),
                 peers.map(it -> it.patience).orElse(Patience.NONE),
                 base.clock);
         this.peersPort = peers.map(it -> new PeersPort(config, base, parts, nodes, actions, it, closer));
@@ -195,8 +195,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void tellWhetherNodesAreServed() {
-        boolean canPassOn =
-                peers.isPresent() && !base.cluster.orElseThrow().others().isEmpty();
+        boolean canPassOn = peers.isPresent() && base.cluster.orElseThrow().hasDecidingPeer();
         base.serving.ofNodes((parts.registry.decides() || canPassOn) && !base.isCutOff());
     }
 

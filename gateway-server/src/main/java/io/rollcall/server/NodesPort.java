@@ -79,8 +79,8 @@ final class NodesPort {
         heartbeats = new HeartbeatService(
                 parts.registry,
                 parts.leases,
-                peers.<DistantLeases>map(it -> new PeerLeases(
-                                it.deciders, parts.registry, base.serving::isServing, base.threads.lists))
+                peers.<DistantLeases>map(it ->
+                                new PeerLeases(it.links, parts.registry, base.serving::isServing, base.threads.lists))
                         .orElse(DistantLeases.NONE),
                 peers.map(it -> it.patience).orElse(Patience.NONE),
                 parts.duplicates,
@@ -151,7 +151,7 @@ final class NodesPort {
         List<ServerInterceptor> inOrder = new ArrayList<>(List.of(new SubjectInterceptor(permissions)));
         peers.ifPresent(it -> {
             inOrder.add(new HoldingInterceptor(it.patience, connections::requireStill));
-            inOrder.add(new PassingInterceptor(parts.registry, traffic::isChange, it.deciders));
+            inOrder.add(new PassingInterceptor(parts.registry, traffic::isChange, it.links));
         });
         ServerServiceDefinition definition = ServerInterceptors.interceptForward(gateway, inOrder);
         return List.of(

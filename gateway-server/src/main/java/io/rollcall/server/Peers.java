@@ -2,7 +2,7 @@ package io.rollcall.server;
 
 import io.rollcall.server.alarm.Alarm.Matter;
 import io.rollcall.server.alarm.Alarm.Subject;
-import io.rollcall.server.cluster.DecidingPeers;
+import io.rollcall.server.cluster.PeerLinks;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.failure.Patience;
@@ -29,7 +29,7 @@ final class Peers implements Reloadable {
 
     final PeerTrust trust;
     final PeerTls tls;
-    final DecidingPeers deciders;
+    final PeerLinks links;
     final Patience patience;
     private final WatchedFiles files;
 
@@ -37,7 +37,7 @@ final class Peers implements Reloadable {
         FileWatch watch = FileWatch.taken(files(config)); // before they are read
         trust = new PeerTrust(config, base.clock);
         tls = new PeerTls(config, trust, base.clock);
-        deciders = new DecidingPeers(cluster, to -> tls.connect(to.address(), to.id()), base.ticker::nanos);
+        links = new PeerLinks(cluster, to -> tls.connect(to.address(), to.id()), base.ticker::nanos);
         patience = Patience.of(
                 config.get(Setting.CLUSTER_LEASE).plus(BEYOND_THE_LEASE),
                 base.ticker::nanos,

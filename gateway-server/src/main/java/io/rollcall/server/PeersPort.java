@@ -17,9 +17,12 @@ import io.rollcall.server.failure.ReplyRoom;
 import io.rollcall.server.identity.grpc.PassedCallers;
 import io.rollcall.server.identity.grpc.PeerInterceptor;
 import io.rollcall.server.liveness.PassedHeartbeatsService;
+import io.rollcall.server.store.etcd.Reachability;
 import io.rollcall.server.transport.PeerEndpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Assembles what other gateways call: the service of the nodes, with the caller whom they have authenticated, their
@@ -28,6 +31,8 @@ import java.util.List;
 final class PeersPort {
     private static final Duration LOOK = Duration.ofMillis(500);
     private static final Duration BETWEEN_SILENCES = Duration.ofSeconds(5);
+    private static final String REMEDY =
+            "let each gateway reach etcd and the others' peer-port, and check peer-certificate, peer-ca and peer-crl";
 
     private final String host;
     private final Cluster cluster;
@@ -72,23 +77,32 @@ final class PeersPort {
                                         base.threads.lists)
                                 .bindService(),
                         new PassedActionsService(actions).bindService()));
-        // A gateway that is gone decides no more after one lease.
+        // A gateway that is gone is off the record after one lease.
         Duration tooLong = config.get(Setting.CLUSTER_LEASE).multipliedBy(2);
         base.threads.repeat(new Threads.Repeated(() -> look(base.alarms, tooLong), LOOK));
-        base.threads.repeat(new Threads.Repeated(
-                () -> peers.deciders.askForSilences(parts.leases.distant()::told), BETWEEN_SILENCES));
+        base.threads.repeat(
+                new Threads.Repeated(() -> peers.links.askForSilences(parts.leases.distant()::told), BETWEEN_SILENCES));
     }
 
     private void look(Alarms alarms, Duration tooLong) {
         peers.tls.sweep();
-        peers.deciders.look();
-        List<String> silent = peers.deciders.silentFor(tooLong);
+        peers.links.look();
+        List<String> silent = peers.links.silentFor(tooLong);
+        cluster.report(new Reachability(
+                Set.copyOf(silent),
+                silent.stream().filter(peers.tls::isWithdrawn).collect(Collectors.toSet())));
         alarms.raiseIf(
                 !silent.isEmpty(),
                 Matter.PEER_UNREACHABLE,
-                "gateways that decide do not answer this one, or refuse it: " + String.join(", ", silent),
-                "heartbeats and changes of their namespaces are refused here",
-                "let each gateway reach etcd and the others' peer-port, and check peer-certificate, peer-ca and peer-crl");
+                "other gateways do not answer this one, or refuse it: " + String.join(", ", silent),
+                "heartbeats and changes of their namespaces are refused here, until they or this one step down",
+                REMEDY);
+        alarms.raiseIf(
+                cluster.registry.hasSteppedDown(),
+                Matter.STEPPED_DOWN,
+                "this gateway has stepped down, since it and others do not reach each other",
+                "it decides for no namespace, and is not ready",
+                REMEDY);
     }
 
     /** Returns the methods that another gateway passes on. It answers the others itself. */
@@ -104,7 +118,7 @@ final class PeersPort {
 
     /** Opens the port, and tells the other gateways of it. */
     void start() {
-        closer.register(peers.deciders);
+        closer.register(peers.links);
         closer.register(endpoint).start();
         cluster.answers(host, endpoint.port(), peers.tls.id());
     }

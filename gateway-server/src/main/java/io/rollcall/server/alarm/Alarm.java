@@ -71,8 +71,10 @@ public record Alarm(Subject subject, String what, String consequence, String rem
         ETCD_HISTORY,
         /** The gateways that share an etcd: their settings differ. */
         GATEWAYS_DIFFER,
-        /** Another gateway that decides: it does not answer this one, or refuses it. */
+        /** Another gateway: it does not answer this one, or refuses it. */
         PEER_UNREACHABLE,
+        /** This gateway: it leaves all namespaces to others, since it and they do not reach each other. */
+        STEPPED_DOWN,
         /** This gateway's version: it does not read what the others write. */
         GATEWAY_OUTDATED,
         /** The process's file descriptors, which are exhausted. */

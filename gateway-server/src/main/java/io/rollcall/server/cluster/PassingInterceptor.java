@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class PassingInterceptor implements ServerInterceptor {
     private final Registry registry;
     private final Predicate<MethodDescriptor<?, ?>> isChange;
-    private final DecidingPeers peers;
+    private final PeerLinks peers;
 
-    public PassingInterceptor(Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, DecidingPeers peers) {
+    public PassingInterceptor(Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, PeerLinks peers) {
         this.registry = registry;
         this.isChange = isChange;
         this.peers = peers;

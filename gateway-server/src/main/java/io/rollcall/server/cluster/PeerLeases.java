@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 
 /** The leases at the gateways that decide. Thread-safe. */
 public final class PeerLeases implements DistantLeases {
-    private final DecidingPeers peers;
+    private final PeerLinks peers;
     private final Registry registry;
     private final BooleanSupplier isServing;
     private final Executor late;
@@ -24,7 +24,7 @@ public final class PeerLeases implements DistantLeases {
      * @param isServing false once this gateway ends: no node is suspected for a stream that it ends then
      * @param late answers what had to wait for the registry's writer, which must not send
      */
-    public PeerLeases(DecidingPeers peers, Registry registry, BooleanSupplier isServing, Executor late) {
+    public PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor late) {
         this.peers = peers;
         this.registry = registry;
         this.isServing = isServing;

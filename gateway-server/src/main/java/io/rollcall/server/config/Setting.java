@@ -131,7 +131,7 @@ public final class Setting<T> {
                     "cluster-grace",
                     Change.AT_START,
                     "",
-                    (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(text)),
+                    (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
                     "How much longer heartbeats are acknowledged while etcd does not answer (default: heartbeat-interval).",
                     false)
             .common();

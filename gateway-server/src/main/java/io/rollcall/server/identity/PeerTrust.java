@@ -153,10 +153,17 @@ public final class PeerTrust {
      * Returns trust in one gateway: for connections to it.
      *
      * @param accepted takes it in each handshake
+     * @param refused takes why its certificate is not valid
      */
-    public X509ExtendedTrustManager in(String id, Consumer<Peer> accepted) {
+    public X509ExtendedTrustManager in(String id, Consumer<Peer> accepted, Consumer<Reason> refused) {
         return new Trust(chain -> {
-            Peer found = identify(chain);
+            Peer found;
+            try {
+                found = identify(chain);
+            } catch (CertificateRefusedException e) {
+                refused.accept(e.reason());
+                throw e;
+            }
             if (!found.id().equals(id)) {
                 throw new CertificateRefusedException(
                         Reason.CERTIFICATE_PROFILE, "expected the gateway " + id + ", found " + found.id());

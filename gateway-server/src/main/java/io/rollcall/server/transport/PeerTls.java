@@ -10,6 +10,7 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.identity.PeerTrust;
 import java.time.Clock;
 import java.util.Map;
@@ -37,6 +38,9 @@ public final class PeerTls {
 
     /** The connections to other gateways, each with the one that it has reached, once it has. */
     private final Map<ManagedChannel, AtomicReference<PeerTrust.@Nullable Peer>> outgoing = new ConcurrentHashMap<>();
+
+    /** Why certificates were refused in the last handshake, by the address of their gateway. */
+    private final Map<String, Reason> refusals = new ConcurrentHashMap<>();
 
     /** @throws IllegalArgumentException if a file cannot be used; the message names it */
     public PeerTls(GatewayConfig config, PeerTrust trust, Clock clock) {
@@ -66,6 +70,11 @@ public final class PeerTls {
      */
     public void renew() {
         ServerCertificate renewed = load();
+        String named = trust.ownId(renewed.chain().get(0));
+        if (!named.equals(id())) {
+            throw new IllegalArgumentException("peer-certificate: names " + named + " (expected: " + id()
+                    + ", by which the others know this gateway; another name needs a restart)");
+        }
         SslContext context = ServerTls.context(renewed, trust.inAll(), config.settings());
         trust.renew(config); // what can fail comes before what takes effect
         server.renew(context, renewed.facts());
@@ -83,13 +92,25 @@ public final class PeerTls {
      */
     public ManagedChannel connect(HostPort address, String id) {
         AtomicReference<PeerTrust.@Nullable Peer> reached = new AtomicReference<>();
+        X509ExtendedTrustManager inPeer = trust.in(
+                id,
+                accepted -> {
+                    reached.set(accepted);
+                    refusals.remove(address.toString());
+                },
+                reason -> refusals.put(address.toString(), reason));
         ManagedChannel channel = NettyChannelBuilder.forAddress(address.host(), address.port())
-                .sslContext(client(trust.in(id, reached::set)))
+                .sslContext(client(inPeer))
                 .maxInboundMessageSize(LARGEST_MESSAGE)
                 .directExecutor()
                 .build();
         outgoing.put(channel, reached);
         return channel;
+    }
+
+    /** Returns whether the gateway at this {@code host:port} has last shown a certificate that is on a revocation list. */
+    public boolean isWithdrawn(String address) {
+        return refusals.get(address) == Reason.CERTIFICATE_WITHDRAWN;
     }
 
     /** Closes the connections to gateways whose certificates were withdrawn or have expired since (I2). Call it every second. */

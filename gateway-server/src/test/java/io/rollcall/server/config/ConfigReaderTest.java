@@ -329,6 +329,7 @@ class ConfigReaderTest {
                 .hasMessageContaining(
                         "etcd-ca: none (expected: the CA of etcd's certificates; without TLS only with dev)")
                 .hasMessageContaining("cluster-lease: 2500ms (expected: whole seconds)");
+        assertThatThrownBy(() -> read(LEAST + "cluster-grace: 2h\n")).hasMessageContainingAll("cluster-grace", "1h");
         String withoutTls = LEAST + "store: etcd\netcd-endpoints: 'localhost:2379, [::1]:2379'\n";
         assertThatThrownBy(() -> read(withoutTls)).hasMessageContaining("etcd-ca: none");
         assertThat(read(withoutTls + "dev: true\n").get(Setting.ETCD_ENDPOINTS)).hasSize(2);

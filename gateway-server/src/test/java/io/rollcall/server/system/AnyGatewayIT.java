@@ -10,8 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.devcerts.CertificateIssuer;
+import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.identity.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
@@ -165,6 +169,7 @@ class AnyGatewayIT {
                             () -> console.page("/api/v1/gateways"),
                             page -> page.contains("decides_for") && !page.contains("\"decides_for\":0"));
             await("the last slot to change hands")
+                    .atMost(Duration.ofSeconds(60))
                     .until(() -> first.decidesFor() + other.decidesFor() == GatewayProcess.SLOTS);
 
             Instant killed = Instant.now();
@@ -223,10 +228,7 @@ class AnyGatewayIT {
     @Test
     void aReloadedQuota_isCompared_andAnEdgeThatEnds_sendsItsNodesElsewhere(@TempDir Path dir) throws Exception {
         String[] options = options("edge");
-        try (GatewayProcess first = GatewayProcess.start(
-                        dir.resolve("a"),
-                        Stream.concat(Stream.of(options), Stream.of("--quota-nodes", "77"))
-                                .toArray(String[]::new));
+        try (GatewayProcess first = GatewayProcess.start(dir.resolve("a"), plus(options, "--quota-nodes", "77"));
                 GatewayProcess edge = GatewayProcess.startBeside(first, dir.resolve("b"), options);
                 MemberChannel node = node(edge, 1)) {
             awaitLogged(edge, "different settings: quota-nodes;");
@@ -247,6 +249,44 @@ class AnyGatewayIT {
         }
     }
 
+    /** Only the younger one has the revocation list. If it stepped down, the withdrawn one would decide for everything. */
+    @Test
+    void i2_aGatewayWhoseCertificateIsWithdrawn_stepsDown_andReturnsWithANewOne(@TempDir Path dir) throws Exception {
+        try (GatewayProcess first = GatewayProcess.start(dir.resolve("a"), options("withdrawn"))) {
+            CertificateIssuer issuer = first.certs().serverIssuer();
+            Path ofFirst = first.certs().dir().resolve("gateway/peer");
+            Path crl = Files.writeString(dir.resolve("crl.pem"), issuer.revocationList());
+            write(issuer.certificate(DevCerts.peer("other")), dir);
+            String[] options = plus(
+                    options("withdrawn"),
+                    "--peer-certificate=" + dir.resolve("cert.pem"),
+                    "--peer-key=" + dir.resolve("key.pem"),
+                    "--peer-crl=" + crl);
+            try (GatewayProcess other = GatewayProcess.startBeside(first, dir.resolve("b"), options);
+                    MemberChannel node = node(other, 1)) {
+                register(node, 1, 11);
+                Instant withdrawn = Instant.now();
+                Files.writeString(
+                        crl,
+                        issuer.revocationList(PemFile.certificates("peer-certificate", ofFirst.resolve("cert.pem"))
+                                .get(0)));
+                other.awaitTakeover(withdrawn);
+                first.awaitReadiness(503);
+                awaitLogged(first, "has stepped down");
+                assertThat(beat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
+
+                write(issuer.certificate(DevCerts.peer("dev")), ofFirst);
+                first.awaitReadiness(200);
+                assertThat(other.process().lines()).noneMatch(line -> line.contains("has stepped down"));
+            }
+        }
+    }
+
+    private static void write(Credential credential, Path dir) throws IOException {
+        Files.writeString(dir.resolve("cert.pem"), credential.certificatePem());
+        Files.writeString(dir.resolve("key.pem"), credential.keyPem());
+    }
+
     /** No commit fails here, which would tell it, too. */
     @Test
     void anIdleGatewayWithoutEtcd_isNotReady(@TempDir Path dir) throws Exception {
@@ -265,6 +305,10 @@ class AnyGatewayIT {
     private static void awaitLogged(GatewayProcess gateway, String words) {
         await(words).atMost(Duration.ofSeconds(30)).until(() -> gateway.process().lines().stream()
                 .anyMatch(line -> line.contains(words)));
+    }
+
+    private static String[] plus(String[] options, String... more) {
+        return Stream.concat(Stream.of(options), Stream.of(more)).toArray(String[]::new);
     }
 
     private static String[] with(String[] options, String name, String value) {

@@ -110,6 +110,7 @@ class AnyGatewayMayBeLostIT {
         inTurn(this::pause);
         inTurn(this::splitOff);
         inTurn(this::cutOffFromEtcd);
+        inTurn(this::cutOffFromPeers);
         for (int member = 0; member < (IS_WHOLE ? HOSTS : 1); member++) {
             etcd.members().get(member).kill();
             allGoOn("etcd " + (member + 1) + " killed");
@@ -163,6 +164,14 @@ class AnyGatewayMayBeLostIT {
                 .atMost(PATIENCE)
                 .until(() -> host.hasLogged("do not answer this one"));
         host.host().cutOffFromEtcd(false);
+    }
+
+    /** It keeps its lease in etcd, so nobody takes over unless it steps down. */
+    private void cutOffFromPeers(GatewayHost host) throws Exception {
+        host.host().cutOffFromOtherHosts(true);
+        allGoOn(host + " without peers");
+        host.gateway().awaitReadiness(503);
+        host.host().cutOffFromOtherHosts(false);
     }
 
     private void drainAndUpgrade() throws Exception {

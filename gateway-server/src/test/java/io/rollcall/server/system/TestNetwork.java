@@ -72,7 +72,19 @@ final class TestNetwork implements AutoCloseable {
         }
 
         void cutOffFromEtcd(boolean isCut) throws IOException, InterruptedException {
-            ip("-n " + name + " route " + (isCut ? "add" : "del") + " blackhole " + etcdAddress());
+            cutOffFrom(etcdAddress(), isCut);
+        }
+
+        void cutOffFromOtherHosts(boolean isCut) throws IOException, InterruptedException {
+            for (Host other : hosts) {
+                if (other != this) {
+                    cutOffFrom(other.address, isCut);
+                }
+            }
+        }
+
+        private void cutOffFrom(String other, boolean isCut) throws IOException, InterruptedException {
+            ip("-n " + name + " route " + (isCut ? "add" : "del") + " blackhole " + other);
         }
     }
 

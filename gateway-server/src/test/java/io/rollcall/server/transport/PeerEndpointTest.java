@@ -207,6 +207,16 @@ class PeerEndpointTest {
         assertThat(peer.isShutdown()).isTrue();
     }
 
+    @Test
+    void aRenewedCertificate_withAnotherName_isRefused_andOthersStillReachTheGateway() throws IOException {
+        Credential renamed = certs.serverIssuer().certificate(DevCerts.peer("other"));
+        Files.writeString(directory.resolve("gateway/peer/cert.pem"), renamed.certificatePem());
+        Files.writeString(directory.resolve("gateway/peer/key.pem"), renamed.keyPem());
+        assertThatThrownBy(tls::renew).hasMessageContaining("gateway/other (expected: " + DEV);
+        assertThat(callFor(NODE, open(tls.connect(new HostPort("localhost", endpoint.port()), DEV))))
+                .isEqualTo("alpha/node/1");
+    }
+
     /** Heartbeats come on one stream for as long as two gateways run. */
     @Test
     void i2_aGatewayThatIsOnRecordNoMore_isRefused_onItsOpenStream() {

@@ -243,6 +243,11 @@ public final class EtcdStore implements RegistryStore {
         return takesPart() && lease.present().covers(waiting.nanos());
     }
 
+    /** Returns whether this gateway leaves all slots to others for now, since it and they do not reach each other. */
+    public boolean hasSteppedDown() {
+        return slots.hasSteppedDown();
+    }
+
     private boolean takesPart() {
         return !hasGoneBack() && !isOutdated();
     }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,10 +41,11 @@ public final class Gateways {
     private long toldAt;
     private long toldLease;
     private boolean toldLeaving;
+    private Reachability toldReachability = Reachability.FULL;
 
     /**
      * @param lease with which its keys end
-     * @param since when this gateway first saw it, on the monotonic clock
+     * @param since when this gateway first saw it, or saw it return after it had stepped down; on the monotonic clock
      */
     private record Running(Gateway gateway, long lease, long since) {}
 
@@ -57,7 +59,8 @@ public final class Gateways {
      * @param peerId the SPIFFE ID that it shows there
      * @param format the newest {@link StoredFormat} that it reads; 0: an earlier version does not tell
      * @param settings those that all must have in common, by name; null: an earlier version does not tell
-     * @param isLeaving whether it ends, and claims no slots any more
+     * @param reachability whom it does not reach
+     * @param isLeaving whether it ends or has stepped down, and claims no slots
      * @param behind how many changes of etcd it had still to follow
      * @param at when it said so, by its clock
      */
@@ -71,13 +74,29 @@ public final class Gateways {
             int format,
             Instant since,
             @Nullable Map<String, String> settings,
+            Reachability reachability,
             boolean isLeaving,
             long behind,
             Instant at) {
+        public Gateway {
+            reachability = Objects.requireNonNullElse(reachability, Reachability.FULL); // an earlier version has none
+        }
 
         Gateway behind(long changes) {
             return new Gateway(
-                    id, nodes, console, peers, peerId, version, format, since, settings, isLeaving, changes, at);
+                    id,
+                    nodes,
+                    console,
+                    peers,
+                    peerId,
+                    version,
+                    format,
+                    since,
+                    settings,
+                    reachability,
+                    isLeaving,
+                    changes,
+                    at);
         }
     }
 
@@ -196,7 +215,9 @@ public final class Gateways {
                 running.merge(
                         keys.gatewayId(value.getKey()),
                         new Running(told, value.getLease(), nanos.getAsLong()),
-                        (known, now) -> new Running(now.gateway(), now.lease(), known.since()));
+                        (known, now) -> known.gateway().isLeaving()
+                                ? now
+                                : new Running(now.gateway(), now.lease(), known.since()));
             } catch (IOException e) {
                 log.warn("a gateway of another version is not shown", e);
             }
@@ -210,7 +231,10 @@ public final class Gateways {
      */
     void tell(Etcd etcd, Gateway self, long lease) throws IOException {
         long now = nanos.getAsLong();
-        boolean isKnown = lease == toldLease && self.isLeaving() == toldLeaving && now - toldAt < EVERY.toNanos();
+        boolean isKnown = lease == toldLease
+                && self.isLeaving() == toldLeaving
+                && self.reachability().equals(toldReachability)
+                && now - toldAt < EVERY.toNanos();
         if (lease != 0 && !isKnown) {
             ByteString value = Sealed.write(ROW, "", 0, self.behind(Math.max(0, written - reached)));
             written = etcd.txn(TxnRequest.newBuilder()
@@ -220,6 +244,7 @@ public final class Gateways {
                     .getRevision();
             toldLease = lease;
             toldLeaving = self.isLeaving();
+            toldReachability = self.reachability();
             toldAt = now;
         }
     }

@@ -7,6 +7,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Tenure;
 import io.rollcall.server.store.etcd.Slot.Move;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *   gamma        ──▶ slot 40 ──▶ gateway a            a ends or dies: b takes what is vacant
  * </pre>
  *
- * {@link Shares} says whose turn it is.
+ * {@link Shares} says whose turn it is, and {@link PartialPartition} whether this gateway must leave all to others.
  *
  * <p>Threads: {@link #tick} on one, {@link #changed} on that of the watch, the rest on any.
  */
@@ -41,12 +42,17 @@ final class Slots {
     /** Etcd takes 128 operations in a transaction. */
     private static final int MOVES_AT_ONCE = 64;
 
+    /** Slots change hands one by one, which would log a line for each. */
+    private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
+
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final String gateway;
     private final GatewayLease lease;
     private final SlotRules rules;
+    private final Gateways gateways;
     private final Shares shares;
+    private final PartialPartition partition;
     private final LongSupplier nanos;
     private final Executor background;
     private final Listener listener;
@@ -59,6 +65,7 @@ final class Slots {
 
     private long sharesFrom;
     private int told;
+    private long toldAt;
 
     /** Learns for which slots this gateway decides. */
     interface Listener {
@@ -88,7 +95,9 @@ final class Slots {
         this.gateway = gateway;
         this.lease = lease;
         this.rules = rules;
+        this.gateways = gateways;
         this.shares = new Shares(rules, gateway, gateways);
+        this.partition = new PartialPartition(gateway);
         this.nanos = nanos;
         this.background = background;
         this.listener = listener;
@@ -175,15 +184,24 @@ final class Slots {
         if (isOver) {
             return;
         }
-        if (!lease.tick() || isLeaving) {
+        partition.update(gateways.all(), nanos.getAsLong());
+        if (!lease.tick() || !isCandidate()) {
             var unused = handOver(all());
         }
         free();
-        if (!isLeaving) {
+        if (isCandidate()) {
             claim();
             share();
         }
         tell();
+    }
+
+    private boolean isCandidate() {
+        return !isLeaving && !hasSteppedDown();
+    }
+
+    boolean hasSteppedDown() {
+        return partition.hasSteppedDown();
     }
 
     /** A commit has found another claim, or another commit: this gateway stops deciding before the watch reports why. */
@@ -303,7 +321,10 @@ final class Slots {
 
     private void tell() {
         int decided = (int) slots.stream().filter(slot -> slot.token() != 0).count();
-        if (decided != told) {
+        long now = nanos.getAsLong();
+        boolean isDue = told == 0 || decided == 0 || decided == slots.size() || now - toldAt >= BETWEEN_LINES.toNanos();
+        if (decided != told && isDue) {
+            toldAt = now;
             told = decided;
             log.info("this gateway decides for {} of {} slots", decided, slots.size());
         }

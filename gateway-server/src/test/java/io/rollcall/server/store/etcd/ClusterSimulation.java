@@ -58,6 +58,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,6 +255,9 @@ final class ClusterSimulation {
         } else if (chance(0.01)) {
             one.cutUntil = now + random.nextInt(80) * STEP;
             note(one + " is cut off from etcd for " + (one.cutUntil - now) / MILLI + " ms");
+        } else if (chance(0.01)) {
+            one.splitUntil = now + random.nextInt(120) * STEP;
+            note(one + " reports that it reaches no peer for " + (one.splitUntil - now) / MILLI + " ms");
         }
     }
 
@@ -318,6 +322,7 @@ final class ClusterSimulation {
 
         private long startAt;
         private boolean isBusy;
+        private long splitUntil;
         private boolean isLeaving;
 
         Gateway(int index) {
@@ -501,6 +506,14 @@ final class ClusterSimulation {
             }
         }
 
+        private Reachability reachability() {
+            if (now >= splitUntil || isEnding) {
+                return Reachability.FULL;
+            }
+            return new Reachability(
+                    Arrays.stream(gateways).map(other -> other.id + ":1").collect(Collectors.toSet()), Set.of());
+        }
+
         private void end(Process ended) {
             ended.connection.isDead = true;
             process = null;
@@ -531,7 +544,8 @@ final class ClusterSimulation {
                         StoredFormat.FIRST,
                         Instant.EPOCH,
                         null,
-                        isLeaving,
+                        reachability(),
+                        isLeaving || running.store.hasSteppedDown(),
                         0,
                         Instant.EPOCH));
                 running.registry.turn();

@@ -37,6 +37,7 @@ class GatewaysTest {
                                 format,
                                 Instant.EPOCH,
                                 settings,
+                                Reachability.FULL,
                                 isLeaving,
                                 0,
                                 Instant.EPOCH),
@@ -61,6 +62,7 @@ class GatewaysTest {
             assertThat(found.nodes()).isEqualTo("b:8090");
             assertThat(found.isLeaving()).isFalse();
             assertThat(found.settings()).isNull();
+            assertThat(found.reachability()).isEqualTo(Reachability.FULL);
         });
         assertThat(gateways.differingSettings(Map.of("node-timeout", "1m"))).isEmpty();
         assertThat(gateways.candidates(Duration.ZERO)).containsExactly("b");

@@ -40,6 +40,7 @@ class SlotsTest {
         private final GatewayLease lease = new GatewayLease(etcd, RULES, () -> etcd.now);
         private final Slots slots;
         private final Map<Integer, Tenure> tenures = new TreeMap<>();
+        private Reachability reachability = Reachability.FULL;
         private boolean isLeaving;
         private long next;
 
@@ -71,7 +72,8 @@ class SlotsTest {
                             StoredFormat.FIRST,
                             Instant.EPOCH,
                             null,
-                            isLeaving,
+                            reachability,
+                            isLeaving || slots.hasSteppedDown(),
                             0,
                             Instant.EPOCH),
                     lease.present().id());
@@ -212,6 +214,24 @@ class SlotsTest {
         pass(Duration.ofSeconds(20));
         assertThat(first.tenures).isEmpty();
         first.close();
+    }
+
+    @Test
+    void aGatewayThatIsNotReached_stepsDown_andLaterWaitsForItsShareLikeANewOne() throws IOException {
+        Gateway first = new Gateway("a", "a:1");
+        Gateway second = new Gateway("b", "b:1");
+        pass(Duration.ofSeconds(30));
+        first.reachability = new Reachability(Set.of("b:1"), Set.of());
+        pass(Duration.ofSeconds(6));
+        assertThat(first.tenures).hasSize(RULES.slots());
+
+        Map<Integer, Tenure> taken = Map.copyOf(first.tenures);
+        pass(Duration.ofSeconds(30));
+        first.reachability = Reachability.FULL;
+        pass(Duration.ofSeconds(11));
+        assertThat(first.tenures).isEqualTo(taken);
+        pass(Duration.ofSeconds(10));
+        assertThat(second.tenures.keySet()).isEqualTo(share("b", List.of("a", "b")));
     }
 
     /** A standby refuses what it cannot pass on: nodes that know one gateway alone must find everything there. */

@@ -20,25 +20,25 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The connections to the gateways that decide, one to each. A connection ends when it breaks, or when its gateway answers no
+ * The connections to the other gateways, one to each. A connection ends when it breaks, or when its gateway answers no
  * more. Thread-safe.
  */
-public final class DecidingPeers implements AutoCloseable {
-    private final Deciders deciders;
+public final class PeerLinks implements AutoCloseable {
+    private final Membership membership;
     private final Function<PeerAddress, ManagedChannel> connect;
     private final LongSupplier nanos;
     private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // guarded by this, like the next
     private boolean isOver;
 
-    /** When each gateway that decides was last found to answer, or else first seen. */
+    /** When each gateway was last found to answer, or else first seen. */
     private final Map<PeerAddress, Long> answeredAt = new ConcurrentHashMap<>();
 
-    /** Who decides, by what this gateway knows. */
-    public interface Deciders {
+    /** Who runs and who decides, by what this gateway knows. */
+    public interface Membership {
         /** Returns the gateway that decides for a namespace; empty: it is not known, or this one. */
         Optional<PeerAddress> of(NamespaceName namespace);
 
-        /** Returns all other gateways that decide for any. */
+        /** Returns all other gateways that have a port for peers. */
         Set<PeerAddress> others();
 
         /** The connection to one of them has ended. Returns at once. */
@@ -46,15 +46,15 @@ public final class DecidingPeers implements AutoCloseable {
     }
 
     /** @param nanos the monotonic clock */
-    public DecidingPeers(Deciders deciders, Function<PeerAddress, ManagedChannel> connect, LongSupplier nanos) {
-        this.deciders = deciders;
+    public PeerLinks(Membership membership, Function<PeerAddress, ManagedChannel> connect, LongSupplier nanos) {
+        this.membership = membership;
         this.connect = connect;
         this.nanos = nanos;
     }
 
     /** @throws RefusedException if no other gateway decides for the namespace at the moment */
     PeerLink link(NamespaceName namespace) {
-        return link(deciders.of(namespace).orElseThrow(NamespaceRegistry::decidedElsewhere));
+        return link(membership.of(namespace).orElseThrow(NamespaceRegistry::decidedElsewhere));
     }
 
     /** Passes on what an administrator does; as {@link PeerLink#act}. */
@@ -75,18 +75,18 @@ public final class DecidingPeers implements AutoCloseable {
             if (link != null) {
                 link.retire();
             }
-            link = new PeerLink(connect.apply(address), nanos, () -> deciders.broke(address));
+            link = new PeerLink(connect.apply(address), nanos, () -> membership.broke(address));
             links.put(address, link);
         }
         return link;
     }
 
     /**
-     * Connects to each gateway that decides, so that its end is noticed at once, and closes connections on which nothing comes
+     * Connects to each gateway, so that its end is noticed at once, and closes connections on which nothing comes
      * back. Call it several times a second.
      */
     public void look() {
-        Set<PeerAddress> present = deciders.others();
+        Set<PeerAddress> present = membership.others();
         synchronized (this) {
             if (isOver) {
                 return;
@@ -106,7 +106,7 @@ public final class DecidingPeers implements AutoCloseable {
         }
     }
 
-    /** Returns the addresses of the gateways that decide and have not answered this one for so long, sorted. */
+    /** Returns the addresses of the gateways that have not answered this one for so long, sorted. */
     public List<String> silentFor(Duration time) {
         long now = nanos.getAsLong();
         return answeredAt.entrySet().stream()

@@ -14,16 +14,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** A firewall that refuses connections looks like a process that is gone; only a connection that was open tells them apart. */
-class DecidingPeersTest implements DecidingPeers.Deciders {
+class PeerLinksTest implements PeerLinks.Membership {
     private static final PeerAddress CLOSED = new PeerAddress(new HostPort("127.0.0.1", 1), "b");
 
     private final List<PeerAddress> broken = new CopyOnWriteArrayList<>();
-    private Set<PeerAddress> deciding = Set.of(CLOSED);
+    private Set<PeerAddress> running = Set.of(CLOSED);
 
     @Test
     void aGatewayThatWasNeverReached_isReportedAsSilent_notAsGone() {
         TestTicker ticker = new TestTicker();
-        try (DecidingPeers peers = new DecidingPeers(
+        try (PeerLinks peers = new PeerLinks(
                 this,
                 to -> NettyChannelBuilder.forTarget(to.address().toString())
                         .usePlaintext()
@@ -35,7 +35,7 @@ class DecidingPeersTest implements DecidingPeers.Deciders {
                 ticker.advance(Duration.ofSeconds(1));
             }
             assertThat(peers.silentFor(Duration.ofSeconds(10))).containsExactly("127.0.0.1:1");
-            deciding = Set.of();
+            running = Set.of();
             peers.look();
             assertThat(peers.silentFor(Duration.ofSeconds(10))).isEmpty();
         }
@@ -44,12 +44,12 @@ class DecidingPeersTest implements DecidingPeers.Deciders {
 
     @Override
     public Optional<PeerAddress> of(NamespaceName namespace) {
-        return deciding.stream().findFirst();
+        return running.stream().findFirst();
     }
 
     @Override
     public Set<PeerAddress> others() {
-        return deciding;
+        return running;
     }
 
     @Override
