@@ -299,7 +299,8 @@ final class Cluster implements PeerLinks.Membership, Reloadable, AutoCloseable {
                         since,
                         settings,
                         reachability,
-                        isLeaving || registry.hasSteppedDown(),
+                        registry.hasSteppedDown(),
+                        isLeaving,
                         0,
                         clock.instant()));
             }

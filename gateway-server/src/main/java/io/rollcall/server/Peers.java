@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What this gateway needs to ask those that decide. */
+/** What this gateway needs to ask the others. */
 final class Peers implements Reloadable {
     private static final WatchedFiles.Words UNUSABLE = new WatchedFiles.Words(
             "its new certificate for other gateways, their CAs or revocation lists cannot be used",

@@ -88,9 +88,12 @@ final class PeersPort {
         peers.tls.sweep();
         peers.links.look();
         List<String> silent = peers.links.silentFor(tooLong);
-        cluster.report(new Reachability(
-                Set.copyOf(silent),
-                silent.stream().filter(peers.tls::isWithdrawn).collect(Collectors.toSet())));
+        // Without delay: a withdrawn gateway's own report must not count before this one.
+        Set<String> withdrawn = cluster.others().stream()
+                .map(peer -> peer.address().toString())
+                .filter(peers.tls::isWithdrawn)
+                .collect(Collectors.toSet());
+        cluster.report(new Reachability(Set.copyOf(silent), withdrawn));
         alarms.raiseIf(
                 !silent.isEmpty(),
                 Matter.PEER_UNREACHABLE,

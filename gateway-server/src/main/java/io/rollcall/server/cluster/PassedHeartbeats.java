@@ -178,7 +178,7 @@ final class PassedHeartbeats implements StreamObserver<HeartbeatOutcomes>, AutoC
 
     @Override
     public void onError(Throwable failure) {
-        log.debug("the gateway that decides takes no more heartbeats", failure);
+        log.debug("another gateway takes no more heartbeats", failure);
         onCompleted();
     }
 

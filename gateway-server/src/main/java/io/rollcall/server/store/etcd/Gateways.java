@@ -40,8 +40,7 @@ public final class Gateways {
 
     private long toldAt;
     private long toldLease;
-    private boolean toldLeaving;
-    private Reachability toldReachability = Reachability.FULL;
+    private @Nullable Gateway lastTold;
 
     /**
      * @param lease with which its keys end
@@ -60,7 +59,8 @@ public final class Gateways {
      * @param format the newest {@link StoredFormat} that it reads; 0: an earlier version does not tell
      * @param settings those that all must have in common, by name; null: an earlier version does not tell
      * @param reachability whom it does not reach
-     * @param isLeaving whether it ends or has stepped down, and claims no slots
+     * @param hasSteppedDown whether it claims no slots while it and others do not reach each other
+     * @param isLeaving whether it ends, and claims no slots any more
      * @param behind how many changes of etcd it had still to follow
      * @param at when it said so, by its clock
      */
@@ -75,11 +75,20 @@ public final class Gateways {
             Instant since,
             @Nullable Map<String, String> settings,
             Reachability reachability,
+            boolean hasSteppedDown,
             boolean isLeaving,
             long behind,
             Instant at) {
         public Gateway {
             reachability = Objects.requireNonNullElse(reachability, Reachability.FULL); // an earlier version has none
+        }
+
+        /** Returns whether the others must hear of it at once: they choose by it who decides. */
+        boolean isNewsAfter(@Nullable Gateway told) {
+            return told == null
+                    || isLeaving != told.isLeaving
+                    || hasSteppedDown != told.hasSteppedDown
+                    || !reachability.equals(told.reachability);
         }
 
         Gateway behind(long changes) {
@@ -94,6 +103,7 @@ public final class Gateways {
                     since,
                     settings,
                     reachability,
+                    hasSteppedDown,
                     isLeaving,
                     changes,
                     at);
@@ -170,7 +180,7 @@ public final class Gateways {
     List<String> candidates(Duration atLeast) {
         long now = nanos.getAsLong();
         return running.values().stream()
-                .filter(one -> !one.gateway().isLeaving())
+                .filter(one -> !one.gateway().isLeaving() && !one.gateway().hasSteppedDown())
                 .filter(one -> one.gateway().id().equals(self) || now - one.since() >= atLeast.toNanos())
                 .map(one -> one.gateway().id())
                 .sorted()
@@ -215,7 +225,7 @@ public final class Gateways {
                 running.merge(
                         keys.gatewayId(value.getKey()),
                         new Running(told, value.getLease(), nanos.getAsLong()),
-                        (known, now) -> known.gateway().isLeaving()
+                        (known, now) -> known.gateway().hasSteppedDown()
                                 ? now
                                 : new Running(now.gateway(), now.lease(), known.since()));
             } catch (IOException e) {
@@ -231,10 +241,7 @@ public final class Gateways {
      */
     void tell(Etcd etcd, Gateway self, long lease) throws IOException {
         long now = nanos.getAsLong();
-        boolean isKnown = lease == toldLease
-                && self.isLeaving() == toldLeaving
-                && self.reachability().equals(toldReachability)
-                && now - toldAt < EVERY.toNanos();
+        boolean isKnown = lease == toldLease && !self.isNewsAfter(lastTold) && now - toldAt < EVERY.toNanos();
         if (lease != 0 && !isKnown) {
             ByteString value = Sealed.write(ROW, "", 0, self.behind(Math.max(0, written - reached)));
             written = etcd.txn(TxnRequest.newBuilder()
@@ -243,8 +250,7 @@ public final class Gateways {
                     .getHeader()
                     .getRevision();
             toldLease = lease;
-            toldLeaving = self.isLeaving();
-            toldReachability = self.reachability();
+            lastTold = self;
             toldAt = now;
         }
     }

@@ -48,6 +48,7 @@ final class PartialPartition {
 
     private boolean isChosen(List<Gateway> running) {
         List<Gateway> remaining = new ArrayList<>(running);
+        remaining.removeIf(Gateway::isLeaving);
         for (Optional<Gateway> next = next(remaining); next.isPresent(); next = next(remaining)) {
             if (next.get().id().equals(self)) {
                 return true;
@@ -57,12 +58,13 @@ final class PartialPartition {
         return false;
     }
 
-    /** Returns the next to step down: one that is withdrawn, else the one with the most broken links, else the youngest. */
+    /** Returns the next to step down. Among equals it is one that already has, so that no node moves without need. */
     private static Optional<Gateway> next(List<Gateway> remaining) {
         return remaining.stream()
                 .filter(one -> brokenLinks(one, remaining) > 0)
                 .max(Comparator.comparing((Gateway one) -> isWithdrawn(one, remaining))
                         .thenComparingLong(one -> brokenLinks(one, remaining))
+                        .thenComparing(Gateway::hasSteppedDown)
                         .thenComparing(Gateway::since)
                         .thenComparing(Gateway::id));
     }
@@ -75,7 +77,7 @@ final class PartialPartition {
     }
 
     private static boolean cannotReach(Gateway from, Gateway to) {
-        return from.reachability().unreachable().contains(String.valueOf(to.peers()));
+        return from.reachability().isBroken(String.valueOf(to.peers()));
     }
 
     private static boolean isWithdrawn(Gateway one, List<Gateway> among) {

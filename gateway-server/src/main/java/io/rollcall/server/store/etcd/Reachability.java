@@ -6,7 +6,7 @@ import java.util.Set;
  * What a gateway reports of its links to the others, each named by the {@code host:port} of its port for peers.
  *
  * @param unreachable those that have not answered it for a while, or refuse it
- * @param withdrawn those of them whose certificate is on its revocation list
+ * @param withdrawn those whose certificate is on its revocation list
  */
 public record Reachability(Set<String> unreachable, Set<String> withdrawn) {
     /** It reaches all. */
@@ -15,5 +15,9 @@ public record Reachability(Set<String> unreachable, Set<String> withdrawn) {
     public Reachability {
         unreachable = Set.copyOf(unreachable);
         withdrawn = Set.copyOf(withdrawn);
+    }
+
+    boolean isBroken(String address) {
+        return unreachable.contains(address) || withdrawn.contains(address);
     }
 }

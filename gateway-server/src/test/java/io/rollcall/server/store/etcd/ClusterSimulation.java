@@ -545,7 +545,8 @@ final class ClusterSimulation {
                         Instant.EPOCH,
                         null,
                         reachability(),
-                        isLeaving || running.store.hasSteppedDown(),
+                        running.store.hasSteppedDown(),
+                        isLeaving,
                         0,
                         Instant.EPOCH));
                 running.registry.turn();

@@ -38,6 +38,7 @@ class GatewaysTest {
                                 Instant.EPOCH,
                                 settings,
                                 Reachability.FULL,
+                                false,
                                 isLeaving,
                                 0,
                                 Instant.EPOCH),

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Which gateways step down. Gateways are letters, the oldest first. The report {@code a>b} says that a does not reach b, and {@code
- * a!b} that the reason is b's withdrawn certificate.
+ * a!b} that a has b's certificate on its revocation list.
  */
 class PartialPartitionTest {
     @ParameterizedTest(name = "{0}")
@@ -32,9 +32,11 @@ class PartialPartitionTest {
             all links,                             abc,  a>b b>c c>a,     bc
             two halves,                            abcd, a>c a>d b>c b>d, cd
             the withdrawn one though it is older,  ab,   b!a a>b,         a
-            the withdrawn ones though they are two, abc, c!a c!b,         ab
+            two withdrawn ones of three,           abc,  c!a c!b,         ab
             one remains though all are withdrawn,  ab,   a!b b!a,         b
             the other one has ended,               b,    b>a,             ''
+            the other one is about to end,         ab,   b>a ends:a,      ''
+            the one that already has,              ab,   a>b down:a,      a
             its own address,                       a,    a>a,             ''
             """)
     void gatewaysStepDown_untilTheOthersReachEachOther(String name, String ids, String reports, String expected) {
@@ -78,8 +80,9 @@ class PartialPartitionTest {
                         StoredFormat.FIRST,
                         Instant.ofEpochSecond(ids.indexOf(id)),
                         null,
-                        new Reachability(addresses(reports, id), addresses(reports, id + "!")),
-                        false,
+                        new Reachability(addresses(reports, id + ">"), addresses(reports, id + "!")),
+                        reports.contains("down:" + id),
+                        reports.contains("ends:" + id),
                         0,
                         Instant.EPOCH))
                 .toList();

@@ -73,7 +73,8 @@ class SlotsTest {
                             Instant.EPOCH,
                             null,
                             reachability,
-                            isLeaving || slots.hasSteppedDown(),
+                            slots.hasSteppedDown(),
+                            isLeaving,
                             0,
                             Instant.EPOCH),
                     lease.present().id());
