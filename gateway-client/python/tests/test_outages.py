@@ -9,7 +9,7 @@ from operator import le
 
 import grpc
 from harness import LONG, GatewayCase, eventually
-from rollcall import SessionState
+from rollcall import GatewayClient, SessionState
 from test_sessions import Heard
 
 INTERVAL = 2.0
@@ -67,6 +67,17 @@ class OutageTest(GatewayCase):
             gateway.go_on()
         self.is_member_again(session, gateway)
         self.assertEqual(1, self.heard.events.count("registered"), self.heard.events)
+
+    def test_a_heartbeat_waits_no_longer_than_a_call(self):
+        gateway = self.shared()
+        with GatewayClient([gateway.target], self.node(1), timeout=1.5) as client:
+            client.register("10.0.0.1", 5000, listener=self.heard)
+            gateway.stop()
+            try:
+                eventually(lambda: len(self.heard.events) > 1, "the outage is noticed")
+            finally:
+                gateway.go_on()
+        self.assertIn("no answer to a heartbeat within 1.5 s", self.heard.events[1])
 
     def test_a_node_moves_to_the_other_address(self):
         gateway = self.shared()

@@ -495,8 +495,8 @@ class NodeSession:
         return max(wait, failure.retry_after or 0.0)
 
     def _deadline(self) -> float:
-        """A heartbeat that takes longer than the interval is better tried again."""
-        return max(_SHORTEST_DEADLINE, self.heartbeat_interval)
+        """A heartbeat that takes longer than the interval, or than any other call may, is better tried again."""
+        return min(self._calls.timeout, max(_SHORTEST_DEADLINE, self.heartbeat_interval))
 
     @staticmethod
     def _jittered(interval: float) -> float:

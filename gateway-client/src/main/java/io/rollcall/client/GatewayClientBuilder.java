@@ -54,7 +54,7 @@ public final class GatewayClientBuilder {
         return this;
     }
 
-    /** Sets the deadline of each call, including all addresses tried: 100 ms to 5 min, default 10 s. */
+    /** Sets the deadline of each call and heartbeat, including all addresses tried: 100 ms to 5 min, default 10 s. */
     public GatewayClientBuilder deadline(Duration deadline) {
         this.limits = new Limits(deadline, limits.maxMessageBytes());
         return this;

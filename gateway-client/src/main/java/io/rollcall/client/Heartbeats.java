@@ -50,7 +50,10 @@ final class Heartbeats {
         this.reopening = new Backoff(random);
     }
 
-    /** @throws GatewayException if the gateway refused, or gave no answer */
+    /**
+     * @param atMost shortens the client's deadline, never lengthens it
+     * @throws GatewayException if the gateway refused, or gave no answer
+     */
     HeartbeatResponse beat(HeartbeatRequest request, Duration atMost) {
         if (callsLeft.get() > 0) {
             callsLeft.decrementAndGet();
@@ -87,7 +90,7 @@ final class Heartbeats {
             stream = open;
         }
         try {
-            HeartbeatResponse reply = open.beat(request, atMost);
+            HeartbeatResponse reply = open.beat(request, calls.deadline(atMost));
             if (open.answers() > 1) {
                 wasUseful();
             }

@@ -59,9 +59,8 @@ final class RetryingCalls {
      *     with the longest requested wait
      */
     <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration atMost) {
-        Duration deadline = atMost.compareTo(limits.deadline()) < 0 ? atMost : limits.deadline();
-        CallOptions bounded =
-                CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, deadline.toMillis()), TimeUnit.MILLISECONDS);
+        CallOptions bounded = CallOptions.DEFAULT.withDeadlineAfter(
+                Math.max(1, deadline(atMost).toMillis()), TimeUnit.MILLISECONDS);
         @Nullable GatewayException patient = null;
         for (int tried = 1; ; ) {
             ServerChannel server = pool.preferred();
@@ -85,6 +84,11 @@ final class RetryingCalls {
                 }
             }
         }
+    }
+
+    /** Returns how long to wait for an answer: the client's deadline, or {@code atMost} if that is shorter. */
+    Duration deadline(Duration atMost) {
+        return atMost.compareTo(limits.deadline()) < 0 ? atMost : limits.deadline();
     }
 
     /** Returns what changes when a file of the credentials does. */

@@ -157,6 +157,27 @@ class GatewayClientTest {
         }
     }
 
+    /** It waited for a whole interval, so a gateway that stood still cost the node two heartbeats. */
+    @Test
+    void heartbeat_onAStreamWithoutAnAnswer_endsAtTheDeadline() {
+        List<GatewayException> lost = new CopyOnWriteArrayList<>();
+        try (FakeGateway gateway = FakeGateway.start();
+                GatewayClient client = clientOf(Duration.ofMillis(900), gateway.target())) {
+            gateway.heartbeatInterval(Duration.ofSeconds(1));
+            client.register(NODE, new SessionListener() {
+                @Override
+                public void heartbeatLost(GatewayException why) {
+                    lost.add(why);
+                }
+            });
+            gateway.stall();
+
+            await().until(() -> !lost.isEmpty());
+            gateway.recover();
+            assertThat(lost.get(0)).hasMessageContaining("no answer to a heartbeat within 900 ms");
+        }
+    }
+
     @Test
     void call_toASlowGateway_isAnswered_ifTheDeadlineIsLater() {
         try (FakeGateway gateway = FakeGateway.start();
