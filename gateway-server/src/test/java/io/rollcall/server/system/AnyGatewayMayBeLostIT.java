@@ -46,7 +46,9 @@ class AnyGatewayMayBeLostIT {
     /** One more node of each namespace registers during each fault. */
     private static final int MOST_FAULTS = 30;
 
-    private static final Duration INTERVAL = Duration.ofSeconds(IS_WHOLE ? 6 : 2);
+    /** The whole form has the defaults' order: a call is held for less than its deadline, and that is below the interval. */
+    private static final Duration INTERVAL = Duration.ofSeconds(IS_WHOLE ? 15 : 2);
+
     private static final Duration LEASE = Duration.ofSeconds(IS_WHOLE ? 5 : 2);
     private static final Duration NODE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PATIENCE = NODE_TIMEOUT.multipliedBy(2);
