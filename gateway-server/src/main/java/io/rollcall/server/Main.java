@@ -9,6 +9,7 @@ import io.rollcall.server.config.OpenFiles;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.reload.HangUpSignal;
 import io.rollcall.server.transport.DirectMemory;
+import io.rollcall.server.transport.NettyDiagnostics;
 import io.rollcall.server.transport.TlsDefaults;
 import io.rollcall.server.watchdog.OutOfMemory;
 import io.rollcall.server.watchdog.Program;
@@ -26,9 +27,6 @@ public final class Main {
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final int CANNOT_RUN = 1;
     private static final int BAD_ARGUMENTS = 2;
-
-    /** Set to true by who wants to see netty's buffers in a flight recording. */
-    private static final String NETTY_EVENTS = "io.netty.jfr.enabled";
 
     /** Longer than closing should ever take, and below the 30 s after which supervisors kill. */
     private static final Duration LONGEST_END = Duration.ofSeconds(20);
@@ -52,7 +50,7 @@ public final class Main {
             // no "argon2id".
             Locale.setDefault(Locale.ROOT);
             TlsDefaults.apply();
-            leaveOutNettyEvents();
+            NettyDiagnostics.turnOff();
             Optional<ConfigSource> source = Arguments.parse(arguments);
             if (source.isPresent()) {
                 serve(starter, source.get(), hangUp, System.out);
@@ -63,13 +61,6 @@ public final class Main {
             OutOfMemory.endProcessIf(e);
             log.debug("the start failed", e);
             fail(Program.sentence(e), CANNOT_RUN);
-        }
-    }
-
-    /** Netty would register its events for flight recordings, at the cost of a fifteenth of a start. */
-    private static void leaveOutNettyEvents() {
-        if (System.getProperty(NETTY_EVENTS) == null) {
-            System.setProperty(NETTY_EVENTS, "false");
         }
     }
 

@@ -9,10 +9,14 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.server.transport.DirectMemory;
+import io.rollcall.server.transport.NettyDiagnostics;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -39,7 +43,11 @@ final class CeilingServer {
 
     /** @param arguments the directory of certificates, and the length of the unary replies in bytes */
     public static void main(String[] arguments) throws Exception {
-        DirectMemory.limit(); // as the gateway does
+        // The gateway's own tuning, so that a ratio shows only what the gateway adds.
+        NettyDiagnostics.turnOff();
+        DirectMemory.limit();
+        var loops = new MultiThreadIoEventLoopGroup(
+                Runtime.getRuntime().availableProcessors(), EpollIoHandler.newFactory());
         Path certs = Path.of(arguments[0]);
         var tls = GrpcSslContexts.configure(
                         SslContextBuilder.forServer(
@@ -51,6 +59,9 @@ final class CeilingServer {
                 .protocols("TLSv1.3")
                 .build();
         var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .channelType(EpollServerSocketChannel.class)
+                .bossEventLoopGroup(new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory()))
+                .workerEventLoopGroup(loops)
                 .directExecutor()
                 .sslContext(tls)
                 .maxConcurrentCallsPerConnection(1024)

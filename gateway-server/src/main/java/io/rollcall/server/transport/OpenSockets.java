@@ -65,7 +65,8 @@ public final class OpenSockets implements AutoCloseable {
     private final Map<Ends, Channel> open = new ConcurrentHashMap<>();
     private final EventLoopGroup acceptor = loops(1, "gateway-accept");
     private volatile @Nullable ByteBufAllocator allocator;
-    private final EventLoopGroup eventLoops = loops(0, "gateway-net"); // 0: two per core
+    /** One for each core, since they never block. With netty's two, each finds less to do when it wakes. */
+    private final EventLoopGroup eventLoops = loops(Runtime.getRuntime().availableProcessors(), "gateway-net");
 
     /**
      * @param most the limit of open connections, with or without a finished handshake; connections above it are closed
