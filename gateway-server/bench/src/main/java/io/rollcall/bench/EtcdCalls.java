@@ -1,6 +1,7 @@
 package io.rollcall.bench;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -87,7 +88,8 @@ final class EtcdCalls {
 
     private static ListenableFuture<byte[]> call(
             ManagedChannel channel, MethodDescriptor<byte[], byte[]> method, byte[] request) {
-        return ClientCalls.futureUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request);
+        return ClientCalls.futureUnaryCall(
+                channel.newCall(method, CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor())), request);
     }
 
     private static byte[] message(Fields fields) {

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures acknowledged registrations a second: a number of nodes, each on its own connection, each registering a new
  * session as soon as the previous one is acknowledged. Beside the gateway: the baseline, and etcd on the same disk.
+ *
+ * <p>The client takes answers on its event loops, from the gateway and from etcd alike: it shares the processors with them.
  */
 final class Registrations {
     private static final int ROUNDS = 8;
@@ -42,6 +44,9 @@ final class Registrations {
             List.of(new Crowd(1, 2, 0.6), new Crowd(32, 6, 0.2), new Crowd(256, 8, 0.15));
     private static final int MOST = 256;
 
+    /** Above {@code Tier4InvocationThreshold} of {@code jvm.options}. */
+    private static final int BATCHES_UNTIL_COMPILED = 55_000;
+
     private final Path certs;
     private final Path scratch;
     private final @Nullable Build baseline;
@@ -55,6 +60,7 @@ final class Registrations {
 
     /** A new session of the node. */
     static final Registering IN_GATEWAY = (channel, node) -> GatewayServiceGrpc.newFutureStub(channel)
+            .withExecutor(MoreExecutors.directExecutor())
             .registerNode(Nodes.registration(node)
                     .setIncarnation(System.nanoTime() | 1)
                     .setNodesLimit(0)
@@ -87,7 +93,7 @@ final class Registrations {
         try {
             start(peers);
             for (Peer peer : peers.values()) {
-                WarmUp.run(peer.server, time -> run(peer, 32, time));
+                warmUp(peer);
             }
             for (Crowd crowd : CROWDS) {
                 compare(peers, crowd, table);
@@ -101,6 +107,15 @@ final class Registrations {
             table.row(ETCD, "not installed");
         }
         return table;
+    }
+
+    /** One node first: its batches are the smallest, so code that runs once a batch is compiled soonest. */
+    private static void warmUp(Peer peer) throws IOException, InterruptedException {
+        boolean hasCompiler = peer.server.compilerMicros() > 0;
+        for (long batches = 0; hasCompiler && batches < BATCHES_UNTIL_COMPILED; ) {
+            batches += run(peer, 1, TIME).acknowledged();
+        }
+        WarmUp.run(peer.server, time -> run(peer, 32, time));
     }
 
     /** @param measured whose processor time */
