@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The disk of the audit log alone fills up, under the real gateway: nothing changes that cannot be put on record. */
 @Timeout(180)
 class AuditFullDiskIT {
-    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
 
     @TempDir
     private Path dir;
@@ -51,9 +51,9 @@ class AuditFullDiskIT {
         try (SmallDisk disk = new SmallDisk(dir.resolve("data/audit"), "2m");
                 GatewayProcess gateway = GatewayProcess.start(
                         dir, "--heartbeat-interval", "200ms", "--node-timeout", NODE_TIMEOUT.toMillis() + "ms");
-                MemberChannel one = node(gateway, 1);
-                MemberChannel two = node(gateway, 2);
-                MemberChannel four = node(gateway, 4)) {
+                MemberChannel one = node(gateway, 1).connected();
+                MemberChannel two = node(gateway, 2).connected();
+                MemberChannel four = node(gateway, 4).connected()) {
             AuditLines audit = new AuditLines(gateway.dataDir());
             ConsoleHttp admin = new ConsoleHttp(gateway);
             assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);

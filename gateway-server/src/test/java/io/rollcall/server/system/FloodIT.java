@@ -27,7 +27,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +125,45 @@ class FloodIT {
         }
     }
 
+    /** A node that beats on a thread of its own, as real ones do: it waits neither for other nodes nor for the test. */
+    private static final class Bystander implements AutoCloseable {
+        private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+        private final BlockingQueue<Long> micros = new LinkedBlockingQueue<>();
+        private final MemberChannel channel;
+        private final Future<?> beating;
+
+        Bystander(MemberChannel channel, int node) {
+            this.channel = channel;
+            GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
+            assertThat(stub.registerNode(registration(node, node)).getStatus()).isEqualTo("registered");
+            beating = thread.scheduleWithFixedDelay(() -> beat(stub, node), 0, 50, TimeUnit.MILLISECONDS);
+        }
+
+        private void beat(GatewayServiceBlockingStub stub, int node) {
+            HeartbeatRequest request = HeartbeatRequest.newBuilder()
+                    .setNodeId(node)
+                    .setIncarnation(node)
+                    .build();
+            long began = System.nanoTime();
+            assertThat(stub.heartbeat(request).getStatus()).isEqualTo("acknowledged");
+            micros.add((System.nanoTime() - began) / 1_000);
+        }
+
+        /** Moves the times of its heartbeats so far to {@code times}, or throws why one was not acknowledged. */
+        void drainTo(List<Long> times) throws ExecutionException, InterruptedException {
+            if (beating.isDone()) {
+                beating.get();
+            }
+            micros.drainTo(times);
+        }
+
+        @Override
+        public void close() throws InterruptedException {
+            thread.shutdownNow();
+            channel.close();
+        }
+    }
+
     @Test
     void oneTenantsFlood_costsAnotherNoLease() throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(
@@ -134,42 +180,36 @@ class FloodIT {
                         "--quota-reads",
                         "200");
                 MemberChannel watching = member(gateway, "alpha", 4)) {
-            List<MemberChannel> nodes = new ArrayList<>();
+            List<Bystander> nodes = new ArrayList<>();
             List<MemberChannel> attackers = new ArrayList<>();
             try {
-                // First, as it takes a while: between a registration and its first beat no lease may end.
                 for (int node = 1; node <= CONNECTIONS; node++) {
-                    attackers.add(member(gateway, "beta", node));
+                    attackers.add(member(gateway, "beta", node).connected());
                 }
                 for (int node = 1; node <= 3; node++) {
-                    nodes.add(member(gateway, "alpha", node));
-                    assertThat(GatewayServiceGrpc.newBlockingStub(
-                                            nodes.get(node - 1).channel())
-                                    .registerNode(registration(node, node))
-                                    .getStatus())
-                            .isEqualTo("registered");
+                    nodes.add(new Bystander(member(gateway, "alpha", node), node));
                 }
                 Replay alpha = new Replay();
                 Follower watcher = new Follower(watching.channel(), alpha, Integer.MAX_VALUE);
-                beat(nodes, Duration.ofSeconds(1));
-                List<Long> quiet = beat(nodes, Duration.ofSeconds(3));
+                heartbeats(nodes, Duration.ofSeconds(1)); // to warm up
+                List<Long> quiet = heartbeats(nodes, Duration.ofSeconds(3));
                 long before = alpha.revision();
                 Flood flood = new Flood();
                 for (int node = 1; node <= CONNECTIONS; node++) {
                     flood.begin(attackers.get(node - 1), node);
                 }
-                List<Long> flooded = beat(nodes, FLOOD);
+                List<Long> flooded = heartbeats(nodes, FLOOD);
                 flood.isOver.set(true);
                 watcher.cut();
                 System.out.printf(
-                        "flood: %d calls answered, %d refused %s; another tenant's heartbeat p50 %d -> %d us, p99 %d -> %d us%n",
+                        "flood: %d calls answered, %d refused %s; another tenant's heartbeat p50 %d -> %d us, slowest %d -> %d us%n",
                         flood.answered.get(),
                         flood.refused.get(),
                         flood.reasons,
                         at(quiet, 50),
                         at(flooded, 50),
-                        at(quiet, 99),
-                        at(flooded, 99));
+                        at(quiet, 100),
+                        at(flooded, 100));
                 assertThat(alpha.revision())
                         .as("nobody of alpha was suspected or lost")
                         .isEqualTo(before);
@@ -178,8 +218,8 @@ class FloodIT {
                 assertThat(flood.answered.get()).as("its rate, and a burst").isBetween(500L, most);
                 assertAddedUp(new AuditLines(gateway.dataDir()), flood.refused.get());
             } finally {
-                for (MemberChannel channel : nodes) {
-                    channel.close();
+                for (Bystander node : nodes) {
+                    node.close();
                 }
                 for (MemberChannel channel : attackers) {
                     channel.close();
@@ -212,24 +252,13 @@ class FloodIT {
         return sorted.get((sorted.size() - 1) * percent / 100);
     }
 
-    /** Each node beats, one after the other, for so long; gives what each beat took, in microseconds, sorted. */
-    private static List<Long> beat(List<MemberChannel> nodes, Duration time) throws InterruptedException {
+    /** Waits for so long, and returns what each heartbeat since the last call took, in microseconds, sorted. */
+    private static List<Long> heartbeats(List<Bystander> nodes, Duration time)
+            throws ExecutionException, InterruptedException {
+        Thread.sleep(time.toMillis());
         List<Long> micros = new ArrayList<>();
-        long end = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() < end) {
-            for (int node = 1; node <= nodes.size(); node++) {
-                GatewayServiceBlockingStub stub =
-                        GatewayServiceGrpc.newBlockingStub(nodes.get(node - 1).channel());
-                long began = System.nanoTime();
-                assertThat(stub.heartbeat(HeartbeatRequest.newBuilder()
-                                        .setNodeId(node)
-                                        .setIncarnation(node)
-                                        .build())
-                                .getStatus())
-                        .isEqualTo("acknowledged");
-                micros.add((System.nanoTime() - began) / 1_000);
-            }
-            Thread.sleep(20);
+        for (Bystander node : nodes) {
+            node.drainTo(micros);
         }
         Collections.sort(micros);
         return micros;

@@ -42,9 +42,9 @@ class FullDiskIT {
         try (SmallDisk disk = new SmallDisk(dir.resolve("data"), "12m")) {
             try (GatewayProcess gateway = GatewayProcess.start(
                             dir, "--heartbeat-interval", "200ms", "--node-timeout", TIMEOUT_MILLIS + "ms");
-                    MemberChannel one = node(gateway, 1);
-                    MemberChannel two = node(gateway, 2);
-                    MemberChannel four = node(gateway, 4);
+                    MemberChannel one = node(gateway, 1).connected();
+                    MemberChannel two = node(gateway, 2).connected();
+                    MemberChannel four = node(gateway, 4).connected();
                     GatewayClient client = GatewayClient.builder()
                             .target(gateway.target())
                             .credentials(NodeCredentials.fromDirectory(

@@ -10,6 +10,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.server.testing.ShownChain;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.GetNodesRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +77,15 @@ final class MemberChannel implements AutoCloseable {
 
     private static ByteArrayInputStream pem(String text) {
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /**
+     * Makes a first call, and returns this. The first handshakes and tokens of a cold JVM take seconds on a slow machine, so
+     * tests with short leases call it before a lease begins.
+     */
+    MemberChannel connected() {
+        var unused = GatewayServiceGrpc.newBlockingStub(channel).getNodes(GetNodesRequest.getDefaultInstance());
+        return this;
     }
 
     ManagedChannel channel() {
