@@ -31,11 +31,13 @@ class ManySessionsIT {
             long bytes = ClientJvm.liveBytes();
             join(gateway, members, SESSIONS);
             long each = (ClientJvm.liveBytes() - bytes) / (SESSIONS - SESSIONS / 10);
-            int later = ClientJvm.threads().size();
+            // Heartbeats that fell due during that collection all begin at once, and each has a thread for a second.
+            int later = await("fewer threads than sessions")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> ClientJvm.threads().size(), count -> count < threads + MORE_THREADS);
             System.out.printf(
                     "%d sessions: %d threads (%d with a tenth of them), %d bytes of heap each%n",
                     SESSIONS, later, threads, each);
-            assertThat(later).isLessThan(threads + MORE_THREADS);
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> members.get(0).client().nodes().nodes().stream()
                                     .filter(node -> node.status() == NodeStatus.ACTIVE)
