@@ -21,15 +21,15 @@ final class Vouching {
      */
     static long until(TrustBundle bundle, RevocationList withdrawn, X509Certificate[] sent, Instant now)
             throws CertificateRefusedException {
-        CertificateRefusedException why = PathRules.untrusted(null);
+        CertificateRefusedException why = null; // not made in advance: a stack trace costs each handshake
         for (Candidate candidate : bundle.candidates(sent)) {
             try {
                 return end(PathRules.validate(candidate, now), withdrawn);
             } catch (CertificateRefusedException e) {
-                why = why.reason() == Reason.CERTIFICATE_UNTRUSTED ? e : why;
+                why = why == null || why.reason() == Reason.CERTIFICATE_UNTRUSTED ? e : why;
             }
         }
-        throw why;
+        throw why == null ? PathRules.untrusted(null) : why;
     }
 
     private static long end(List<X509Certificate> path, RevocationList withdrawn) throws CertificateRefusedException {
