@@ -29,7 +29,8 @@ public final class Main {
 
     /**
      * @param arguments this build's checkout, the directory of certificates for bench:1-2000 and quiet:1-1, one for the
-     *     gateways' files, the benchmark to run or "all", and optionally a checkout with another build to compare with
+     *     gateways' files, the benchmarks to run (with commas) or "all", and optionally a checkout with another build to
+     *     compare with
      */
     public static void main(String[] arguments) {
         Program.run("bench: ", FAILED, () -> run(arguments));
@@ -68,7 +69,7 @@ public final class Main {
         benchmarks.put("starts", new Starts(Build.withArchive(checkout), certs, scratch, baseline)::measure);
         benchmarks.put("restarts", new Restarts(Build.withArchive(checkout), certs, scratch, baseline)::measure);
         if (!arguments[3].equals(ALL)) {
-            benchmarks.keySet().retainAll(List.of(arguments[3]));
+            benchmarks.keySet().retainAll(List.of(arguments[3].split(",", -1)));
         }
         List<Table> tables = new ArrayList<>();
         try {
