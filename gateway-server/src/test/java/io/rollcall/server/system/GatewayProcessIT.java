@@ -20,6 +20,16 @@ class GatewayProcessIT {
         }
     }
 
+    /** Each start left a megabyte, SQLite's native library: a gateway that kept failing would have filled the disk. */
+    @Test
+    void itKeepsNoTemporaryFile_soThatNoEndLeavesOne(@TempDir Path dir) throws Exception {
+        Path temporary = Files.createDirectory(dir.resolve("tmp"));
+        try (GatewayProcess gateway = GatewayProcess.startJvm(dir, List.of("-Djava.io.tmpdir=" + temporary))) {
+            gateway.awaitReadiness(200);
+            assertThat(temporary).isEmptyDirectory();
+        }
+    }
+
     @Test
     void whatIsWrongWithAConfiguration_isToldInOneList_withTheNearestNames(@TempDir Path dir) throws Exception {
         Path file = dir.resolve("gateway.yaml");
