@@ -20,17 +20,8 @@
     <module>proto</module>
     <module>certs-dev</module>
     <module>admin-ui</module>
-    <module>gateway-client/bom</module>
     <module>gateway-client</module>
-    <module>gateway-client/xds</module>
-    <module>gateway-client/cli</module>
-    <module>gateway-client/demo</module>
-    <module>gateway-server/etcd-api</module>
-    <module>gateway-server/peer-api</module>
     <module>gateway-server</module>
-    <module>gateway-server/store-tests</module>
-    <module>gateway-server/mesh</module>
-    <module>gateway-server/bench</module>
   </modules>
 
   <properties>
@@ -51,16 +42,17 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
 
-    <!-- Empty unless a module adds its own; surefire and failsafe read it. -->
-    <test.jvm.flags/>
-    <!-- Most code of a test runs a few times: optimizing it takes more processor time than it saves, and so does G1. -->
+    <!-- Most test code runs only a few times, so the optimizing compiler and G1 cost more CPU than they save. -->
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.tuning>
-    <!-- Tests tagged "long" run under scripts/test only with its option all, which names no tag here. -->
-    <test.left.out>long</test.left.out>
-    <!-- Empty: all system tests. -->
-    <test.system.only/>
-    <!-- JVMs that a module's test classes are spread over. One, unless a module says more. -->
+    <!-- The JVM options that a module's tests need. -->
+    <test.jvm.flags/>
+    <!-- The number of JVMs that run a module's test classes in parallel. -->
     <test.jvms>1</test.jvms>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
+    <!-- Tests tagged "long" run only when this is overridden, as scripts/test does for its long forms. -->
+    <excludedGroups>long</excludedGroups>
+    <!-- JaCoCo sets this under the coverage profile. -->
+    <coverage.agent/>
   </properties>
 
   <dependencyManagement>
@@ -128,12 +120,7 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-etcd-api</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-peer-api</artifactId>
+        <artifactId>rollcall-internal-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -163,7 +150,7 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-mesh</artifactId>
+        <artifactId>rollcall-xds</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -304,6 +291,33 @@
         <version>2.0.10</version>
       </dependency>
 
+      <!-- Javalin and Jetty need these. Without a pin, Lincheck, a test library, would choose the shipped versions. -->
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>2.2.20</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains</groupId>
+        <artifactId>annotations</artifactId>
+        <version>23.0.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>9.10.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-commons</artifactId>
+        <version>9.10.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-tree</artifactId>
+        <version>9.10.1</version>
+      </dependency>
+
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
@@ -347,25 +361,10 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Each module keeps its arrows by a test of its own. -->
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
+    <finalName>${project.artifactId}</finalName>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -384,26 +383,9 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-exports,-requires-automatic</arg>
-              <arg>-Werror</arg>
               <!-- A JVM spins a class for each shape of a concatenation, most of them while it starts. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(generated|jte).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
@@ -428,37 +410,43 @@
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             </systemPropertyVariables>
             <forkCount>${test.jvms}</forkCount>
-            <argLine>-Xmx2g ${test.jvm.tuning} ${test.jvm.flags}</argLine>
-            <excludedGroups>${test.left.out}</excludedGroups>
+            <argLine>@{coverage.agent} -Xmx2g ${test.jvm.tuning} ${test.jvm.flags}</argLine>
+            <reportsDirectory>${test.reports}</reportsDirectory>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
+            <enablePropertiesElement>false</enablePropertiesElement>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
-        </plugin>
-        <plugin>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
-          <configuration>
-            <forkCount>${test.jvms}</forkCount>
-            <argLine>-Xmx2g ${test.jvm.tuning} ${test.jvm.flags}</argLine>
-            <groups>${test.system.only}</groups>
-            <excludedGroups>${test.left.out}</excludedGroups>
-            <trimStackTrace>false</trimStackTrace>
-          </configuration>
-          <executions>
-            <execution>
-              <goals>
-                <goal>integration-test</goal>
-                <goal>verify</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <!-- The programs read their version from the manifest. -->
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
+          <executions>
+            <execution>
+              <!-- A module that is a program declares this plugin, and gets its libraries in target/lib. -->
+              <id>lib</id>
+              <phase>package</phase>
+              <goals>
+                <goal>copy-dependencies</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -484,83 +472,168 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>one-way-to-build</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                </requireMavenVersion>
-                <requirePluginVersions/>
-                <bannedDependencies>
-                  <message>The development CA never reaches a product's classpath, nor does the shaded netty.</message>
-                  <excludes>
-                    <exclude>io.rollcall:rollcall-certs-dev:*:*:compile</exclude>
-                    <exclude>io.rollcall:rollcall-certs-dev:*:*:runtime</exclude>
-                    <exclude>io.grpc:grpc-netty-shaded:*:*:compile</exclude>
-                    <exclude>io.grpc:grpc-netty-shaded:*:*:runtime</exclude>
-                    <exclude>io.netty:*:(,4.2.17.Final)</exclude>
-                    <exclude>io.netty:*:(4.2.17.Final,)</exclude>
-                    <exclude>io.grpc:*:(,1.83.1)</exclude>
-                    <exclude>io.grpc:*:(1.83.1,)</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.netty:netty-tcnative-boringssl-static:[2.0.81.Final]</include>
-                    <include>io.netty:netty-tcnative-classes:[2.0.81.Final]</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>2.81.0</version>
-            </palantirJavaFormat>
-            <removeUnusedImports/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- scripts/test with its option quick. A module with tests in a JVM of their own leaves those out itself. -->
-      <id>quick</id>
-      <properties>
-        <test.left.out>long | browser</test.left.out>
-        <test.system.only>quick</test.system.only>
-      </properties>
+      <!-- With -Dmaven.test.skip, Maven would still download the test libraries if they were not in a profile. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit-junit5</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Formatting, static analysis and dependency rules. -DskipChecks turns them off. -->
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>!skipChecks</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(generated|jte).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>one-way-to-build</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <requireMavenVersion>
+                      <version>[3.8.7,)</version>
+                    </requireMavenVersion>
+                    <requirePluginVersions/>
+                    <bannedDependencies>
+                      <message>The development CA never reaches a product's classpath, nor does the shaded netty.</message>
+                      <excludes>
+                        <exclude>io.rollcall:rollcall-certs-dev:*:*:compile</exclude>
+                        <exclude>io.rollcall:rollcall-certs-dev:*:*:runtime</exclude>
+                        <exclude>io.grpc:grpc-netty-shaded:*:*:compile</exclude>
+                        <exclude>io.grpc:grpc-netty-shaded:*:*:runtime</exclude>
+                        <exclude>io.netty:*:(,4.2.17.Final)</exclude>
+                        <exclude>io.netty:*:(4.2.17.Final,)</exclude>
+                        <exclude>io.grpc:*:(,1.83.1)</exclude>
+                        <exclude>io.grpc:*:(1.83.1,)</exclude>
+                      </excludes>
+                      <includes>
+                        <include>io.netty:netty-tcnative-boringssl-static:[2.0.81.Final]</include>
+                        <include>io.netty:netty-tcnative-classes:[2.0.81.Final]</include>
+                      </includes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>3.11.0</version>
+            <configuration>
+              <java>
+                <includes>
+                  <include>src/*/java/**/*.java</include>
+                </includes>
+                <palantirJavaFormat>
+                  <version>2.81.0</version>
+                </palantirJavaFormat>
+                <removeUnusedImports/>
+              </java>
+            </configuration>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Records coverage in target/jacoco.exec. The system-tests module turns it into a report. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+            </configuration>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>io.rollcall.*</includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -7,57 +7,16 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
-  <artifactId>rollcall-gateway-client</artifactId>
-  <name>Rollcall Java client</name>
+  <artifactId>rollcall-client-modules</artifactId>
+  <packaging>pom</packaging>
+  <name>Rollcall clients</name>
+  <description>Aggregates the Java client, the command line and the examples.</description>
 
-  <dependencies>
-    <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-    </dependency>
-    <dependency>
-      <!-- On the class path with grpc-core anyway. -->
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
+  <modules>
+    <module>bom</module>
+    <module>java</module>
+    <module>xds</module>
+    <module>cli</module>
+    <module>examples/demo</module>
+  </modules>
 </project>

@@ -1,8 +1,12 @@
-# shellcheck shell=bash Shared functions of the scripts. Source it: it changes to the repository's root and sets
-# CALLER_DIR to the caller's directory, to which paths on a command line are relative.
+# shellcheck shell=bash
+# Functions that the scripts share. Sourcing this file changes to the root of the repository, and sets CALLER_DIR to the
+# directory that paths on the command line are relative to.
+#
+# All scripts must work in bash 3.2 with BSD tools, as on macOS. There, expanding an empty array under "set -u" is an
+# error, so an array that may be empty is written ${array[@]+"${array[@]}"}.
 
 CALLER_DIR=$PWD
-# In the locale C a JVM cannot open files with non-ASCII names, not even its own jars.
+# In the C locale, a JVM cannot open files with non-ASCII names, not even its own jars.
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 && $(locale -a 2>/dev/null) == *[Cc].[Uu][Tt][Ff]* ]]; then
   export LC_ALL=C.UTF-8
 fi
@@ -10,77 +14,81 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$ROOT" || exit 1
 export CALLER_DIR ROOT
 
-# Prints progress.
+GATEWAY=gateway-server/core
+# Servers are unpacked here, because installing them would start a service.
+TOOLS=$ROOT/target/tools
+# Options for a JVM that runs briefly. The last two keep JDK 24 and later from warning about netty and protobuf.
+SHORT_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
+  -Dsun.misc.unsafe.memory.access=allow)
+
 say() { printf '%s\n' "==> $*"; }
 
-# Ends the script with the reason and the remedy.
 die() {
   printf '%s\n' "${0##*/}: $*" >&2
   exit 1
 }
 
-# may_install: succeeds where apt_install can install something.
+# --- Installing programs
+
 may_install() {
   [[ -e /etc/debian_version && $(id -u) == 0 ]] && command -v apt-get >/dev/null
 }
 
-# apt_install WHAT PACKAGE...: installs the first of the packages that this Debian or Ubuntu has;
-# elsewhere reports what is needed.
-apt_install() {
-  local what=$1 package
-  shift
-  if ! may_install; then
-    die "$what is missing. Install it (on Debian or Ubuntu: apt-get install $1) and run this again."
-  fi
-  say "installing $what"
-  apt-get -qq update || say "apt-get update failed; trying with the existing package lists"
-  for package in "$@"; do
-    apt-cache show "$package" >/dev/null 2>&1 || continue
-    DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$package" >/dev/null ||
-      die "apt-get install $package failed (see above). Put that right and run this again."
-    return
-  done
-  die "$what is missing, and apt-get knows none of: $*. Install it and run this again."
-}
-
-# fetched PROGRAM: prints where it is, installed or fetched by need_fetched; fails if it is missing.
-fetched() {
-  command -v "$1" || compgen -G "$ROOT/gateway-server/target/fetched/usr/*bin/$1"
-}
-
-# need_fetched WHAT PROGRAM PACKAGE...: fetches a server, with the packages of its libraries. Unpacked, since installing the
-# first one would start a service.
-need_fetched() {
-  local what=$1 program=$2 to=$ROOT/gateway-server/target/fetched package
-  shift 2
-  fetched "$program" >/dev/null && return
-  may_install || die "$what is missing. Install it (package $1) and run this again."
-  say "fetching $what"
-  mkdir -p "$to"
-  [[ ${are_lists_fresh:-} ]] || apt-get -qq update || say "apt-get update failed; trying with the existing package lists"
+update_package_lists() {
+  [[ ${are_lists_fresh:-} ]] || apt-get -qq update || say "apt-get update failed; using the existing package lists"
   are_lists_fresh=yes
+}
+
+# apt_install PACKAGE...
+apt_install() {
+  local output
+  say "installing $*"
+  update_package_lists
+  output=$(DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$@" 2>&1) ||
+    die "apt-get could not install $*:"$'\n'"$output"
+}
+
+# apt_unpack PACKAGE...: unpacks the packages into TOOLS.
+apt_unpack() {
+  local package
+  say "unpacking $* into $TOOLS"
+  update_package_lists
+  mkdir -p "$TOOLS"
   for package in "$@"; do
-    (cd "$to" && apt-get -qq -o APT::Sandbox::User=root download "$package" && dpkg-deb -x "$package"_*.deb . &&
-      rm "$package"_*.deb) ||
-      die "apt-get download $package failed (see above). Put that right and run this again."
+    (cd "$TOOLS" && apt-get -qq -o APT::Sandbox::User=root download "$package" && dpkg-deb -x "$package"_*.deb . &&
+      rm "$package"_*.deb) || die "apt-get could not download $package (see above)."
   done
 }
 
-# is_jdk BIN: succeeds if the directory has a complete JDK, 17 or later.
-is_jdk() {
-  local home version
-  [[ -x $1/java && -x $1/javac ]] || return 1
-  home=$(dirname "$(dirname "$(readlink -f "$1/javac")")")
-  # To ask the compiler takes longer than most commands, so it is asked only where no file says it.
-  version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release" 2>/dev/null) || true
-  if [[ -z $version ]]; then
-    version=$("$1/javac" -version 2>&1) || return 1
-    [[ $version =~ javac\ ([0-9]+) ]] && version=${BASH_REMATCH[1]} || return 1
-  fi
-  ((version >= 17))
+# find_tool PROGRAM: prints the path of an installed or unpacked program, or fails.
+find_tool() {
+  PATH=$PATH:/usr/sbin:$TOOLS/usr/bin:$TOOLS/usr/sbin command -v "$1"
 }
 
-# find_jdk: puts a JDK into PATH (and JAVA_HOME, which Maven prefers) if the machine has one.
+# jdk_release PROGRAM: prints the path of the release file of the JDK that the program belongs to, or fails.
+jdk_release() {
+  local program=$1 link
+  while link=$(readlink "$program"); do
+    [[ $link == /* ]] || link=${program%/*}/$link
+    program=$link
+  done
+  [[ -e ${program%/*}/../release ]] && echo "${program%/*}/../release"
+}
+
+# is_jdk BIN: succeeds if the directory has a complete JDK, version 17 or later.
+is_jdk() {
+  local release version pattern='(JAVA_VERSION="|javac )([0-9]+)'
+  [[ -x $1/java && -x $1/javac ]] || return 1
+  # Starting the compiler takes longer than most commands do, so the release file comes first.
+  if release=$(jdk_release "$1/javac"); then
+    version=$(<"$release")
+  else
+    version=$("$1/javac" -version 2>&1) || return 1
+  fi
+  [[ $version =~ $pattern ]] && ((BASH_REMATCH[2] >= 17))
+}
+
+# Puts a JDK into PATH, and into JAVA_HOME, which Maven prefers. Fails if the machine has none.
 find_jdk() {
   local javac home
   if [[ -n ${JAVA_HOME:-} ]] && is_jdk "$JAVA_HOME/bin"; then
@@ -100,169 +108,171 @@ find_jdk() {
   return 1
 }
 
-# A JDK 17 or later.
 need_jdk() {
+  local version
   find_jdk && return
-  apt_install "a JDK 17 or later" openjdk-17-jdk-headless openjdk-21-jdk-headless openjdk-25-jdk-headless
-  find_jdk || die "no JDK 17 or later was found after installing one. Set JAVA_HOME to it and run this again."
+  if may_install; then
+    update_package_lists
+    for version in 17 21 25; do
+      apt-cache show "openjdk-$version-jdk-headless" >/dev/null 2>&1 || continue
+      apt_install "openjdk-$version-jdk-headless"
+      break
+    done
+  fi
+  find_jdk || die "Rollcall needs a JDK 17 or later. Install one, or set JAVA_HOME."
 }
 
-# Maven. The build checks the version.
 need_maven() {
-  # Or it ends by resetting a terminal's colours, also where it writes into a file and has used none.
-  export MAVEN_OPTS="${MAVEN_OPTS:-} -Djansi.noreset=true"
-  command -v mvn >/dev/null || apt_install "Maven 3.8.7 or later" maven
-}
-
-# modules_for MODULE: prints the directories of the module and of the modules it is built from, one per line,
-# according to the poms: a module's directory is the one whose pom names the artifact first after its parent.
-modules_for() {
-  local -a queue=("$1")
-  local module artifact pom seen=" "
-  while ((${#queue[@]})); do
-    module=${queue[0]}
-    queue=("${queue[@]:1}")
-    [[ $seen == *" $module "* ]] && continue
-    seen+="$module "
-    echo "$module"
-    for artifact in $(sed -n 's:.*<artifactId>\(rollcall-[a-z-]*\)</artifactId>.*:\1:p' "$module/pom.xml"); do
-      pom=$(grep -l "^  <artifactId>$artifact</artifactId>" ./*/pom.xml ./*/*/pom.xml) || continue
-      pom=${pom#./}
-      queue+=("${pom%/pom.xml}")
-    done
-  done
-}
-
-# sources_of MODULE: prints what it is built from, one path a line.
-sources_of() {
-  local module
-  printf '%s\n' pom.xml .mvn
-  for module in $(modules_for "$1"); do
-    printf '%s\n' "$module/pom.xml"
-    [[ ! -e $module/src ]] || printf '%s\n' "$module/src"
-  done
-}
-
-# is_fresh MODULE: succeeds if build() built it and none of its sources, which the stamp lists, has changed since.
-is_fresh() {
-  local stamp=$1/target/.built
-  local -a sources
-  [[ -s $stamp ]] && compgen -G "$1/target/*.jar" >/dev/null || return 1
-  mapfile -t sources <"$stamp"
-  # Directories count too: their time shows deleted files. A source that is gone is an error, which is output, too.
-  [[ -z $(find "${sources[@]}" -newer "$stamp" -print -quit 2>&1) ]]
-}
-
-# build MODULE: builds its jar and dependencies, unless they are fresh. Builds wait for each other.
-build() {
-  local module=$1 one
-  local -a built
-  [[ -e $module/pom.xml ]] || die "there is no module $module"
-  is_fresh "$module" && return
   need_jdk
+  # Otherwise Maven writes an escape code when it exits, even into a file.
+  export MAVEN_OPTS="${MAVEN_OPTS:-} -Djansi.noreset=true"
+  command -v mvn >/dev/null && return
+  may_install || die "Rollcall needs Maven 3.8.7 or later. Install it, and run this again."
+  apt_install maven
+}
+
+# --- Building
+
+# The stamp has the time at which the last successful build began. It holds the word "checked" if static analysis ran.
+STAMP=$ROOT/target/built
+
+# Succeeds if no source of a program has changed since the last build. A directory's time reveals deleted files.
+is_built() {
+  local module
+  [[ -e $STAMP ]] || return 1
+  for module in "$GATEWAY" gateway-server/xds certs-dev gateway-client/cli gateway-client/examples/demo; do
+    [[ -d $module/target/lib ]] || return 1
+  done
+  [[ -z $(find . \( -name target -o -name .git -o -name node_modules -o -path '*/src/test' \) -prune -o \
+    \( -name pom.xml -o -path './.mvn/*' -o -path '*/src/main' -o -path '*/src/main/*' \) -newer "$STAMP" -print) ]]
+}
+
+# stamped_build KIND MAVEN_OPTION...: packages the modules, and writes KIND into the stamp if that succeeds.
+stamped_build() {
+  local kind=$1
+  shift
+  mkdir -p "$ROOT/target"
+  # Maven adds libraries to target/lib, but never removes those that a pom no longer names.
+  if [[ ! -e $STAMP || $(find . -name target -prune -o -name pom.xml -newer "$STAMP" -print) ]]; then
+    find . -name node_modules -prune -o -path '*/target/lib' -prune -exec rm -r {} +
+  fi
+  rm -f "$STAMP"
+  echo "$kind" >"$STAMP.new" # A file that changes during the build is newer than this.
+  mvn -B package "$@" && mv "$STAMP.new" "$STAMP"
+}
+
+# Builds the programs unless they are up to date, without test libraries, formatter or static analysis.
+build() {
+  [[ ${ROLLCALL_SKIP_BUILD:-} ]] || is_built || build_with_progress -Dmaven.test.skip -DskipChecks
+}
+
+# build_with_progress MAVEN_OPTION...: concurrent builds wait for each other, where flock exists.
+build_with_progress() {
+  local log=$ROOT/target/build.log
   need_maven
+  mkdir -p "$ROOT/target"
   (
-    command -v flock >/dev/null && flock 9
-    is_fresh "$module" && exit 0 # somebody else has just built it
-    if [[ -e $module/target/.built ]]; then
-      say "building $module: what has changed"
-    else
-      say "building $module: the first time this takes some minutes (Maven fetches what it needs, and compiles)"
-    fi
-    mapfile -t built < <(modules_for "$module") # with those that it needs, which Maven builds too
-    for one in "${built[@]}"; do
-      mkdir -p "$one/target"
-      sources_of "$one" >"$one/target/.began" # what changes while Maven runs is newer than this
-    done
-    mvn -q -B -pl "$module" -am package -DskipTests 9<&- ||
-      die "the build of $module failed (see above). Put that right and run this again."
-    for one in "${built[@]}"; do
-      mv "$one/target/.began" "$one/target/.built"
-    done
+    ! command -v flock >/dev/null || flock 9
+    say "building Rollcall (log: $log)"
+    : >"$log"
+    show_progress "$log" 9<&- &
+    progress=$!
+    trap 'kill "$progress" 2>/dev/null || true' EXIT
+    trap 'exit 130' INT TERM
+    stamped_build unchecked -T 2 "$@" >"$log" 2>&1 9<&- && exit
+    grep -E '^\[(ERROR|FATAL)\]' "$log" | head -n 20 >&2
+    die "the build failed. The full log is $log"
   ) 9<pom.xml || exit 1
 }
 
-# class_path MODULE: the jars of a program.
+# show_progress LOG: summarizes Maven's log every five seconds, until it is killed or the script has exited.
+show_progress() {
+  local ticks=0
+  SECONDS=0
+  # Short sleeps, because a killed shell leaves its sleep behind.
+  while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
+    ((++ticks % 5)) || awk -v seconds="$SECONDS" '
+      /Downloaded from/ { files++ }
+      /Building Rollcall.*\[[0-9]+\/[0-9]+\]/ { module = substr($NF, 2, length($NF) - 2) }
+      END { printf "    %3d s: %s%d files downloaded\n", seconds, module ? "module " module ", " : "", files }' "$1"
+  done
+}
+
+# class_path MODULE: prints the class path of a program that has been built.
 class_path() {
   local jar
-  jar=$(compgen -G "$ROOT/$1/target/rollcall-*.jar") || die "there is no jar of $1"
-  echo "$jar:$ROOT/$1/target/lib/*"
+  for jar in "$ROOT/$1"/target/rollcall-*.jar; do
+    [[ -e $jar && $jar != *-tests.jar ]] && echo "$jar:$ROOT/$1/target/lib/*" && return
+  done
+  die "$1 has not been built"
 }
 
-# The class path of the gateway and its tools.
-gateway_class_path() {
-  class_path gateway-server
+# --- Class-data archives. With one, a gateway starts in two thirds of the CPU time.
+
+# archive_file MODULE: prints the name of the module's archive for the JDK in PATH. Fails if that JDK has no release file.
+archive_file() {
+  local release
+  release=$(jdk_release "$(command -v java)") || return 1
+  echo "$ROOT/$1/target/classes-$(cksum <"$release" | cut -d ' ' -f 1).jsa"
 }
 
-# class_archive MODULE: where the JDK in PATH has the classes of the module's jars, checked and laid out for mapping
-# (class-data sharing): a gateway starts with two thirds of the CPU time. Fails for a JDK that does not say which it is.
-class_archive() {
-  local home
-  home=$(dirname "$(dirname "$(readlink -f "$(command -v java)")")") || return 1
-  [[ -e $home/release ]] || return 1
-  echo "$ROOT/$1/target/classes-$(cksum <"$home/release" | cut -d ' ' -f 1).jsa"
-}
-
-# is_of_these_jars MODULE ARCHIVE: it is there, and no jar has changed since.
-is_of_these_jars() {
+# is_current MODULE ARCHIVE: succeeds if the archive exists and no jar has changed since it was created.
+is_current() {
   local target=$ROOT/$1/target
-  [[ -e $2 && -z $(find -H "$target"/rollcall-*.jar "$target/lib" -newer "$2" -print -quit) ]]
+  [[ -e $2 && -z $(find -H "$target"/rollcall-*.jar "$target/lib" ! -name '*-tests.jar' -newer "$2") ]]
 }
 
-# use_shared_classes [MODULE]: sets SHARED_CLASSES to the options of a JVM with the class path of that module, or else
-# the gateway; to none without an archive. With one that does not fit after all, a JVM starts without, and says nothing.
-use_shared_classes() {
-  local module=${1:-gateway-server} archive
-  SHARED_CLASSES=()
-  archive=$(class_archive "$module") && is_of_these_jars "$module" "$archive" || return 0
-  SHARED_CLASSES=(-Xshare:auto "-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
+# use_class_archive MODULE: sets CLASS_ARCHIVE to JVM options. The JVM silently ignores an archive that does not match.
+use_class_archive() {
+  local archive
+  CLASS_ARCHIVE=(-Xshare:auto)
+  archive=$(archive_file "$1") && is_current "$1" "$archive" || return 0
+  CLASS_ARCHIVE+=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
 }
 
-# make_archive MODULE TRAINING...: makes that archive, unless there is one. TRAINING is a command that runs the module's
-# program once, and has it list its classes in $scratch/list: an archive made at exit would lack those of Java 5, as
-# picocli's are. Where that fails, the program starts without.
-make_archive() {
+# archive_classes MODULE COMMAND...: creates the archive unless it is current. The command gets a scratch directory as
+# its first argument, runs the program once, and lists the loaded classes in the file "list" there. An archive written
+# at exit would lack picocli's classes, which target Java 5. If this fails, the program starts without an archive.
+archive_classes() {
   local module=$1 archive
   shift
-  archive=$(class_archive "$module") || return 0
-  is_of_these_jars "$module" "$archive" && return
+  archive=$(archive_file "$module") && [[ -w $ROOT/$module/target ]] || return 0
+  is_current "$module" "$archive" && return
   (
-    command -v flock >/dev/null && flock 9
-    is_of_these_jars "$module" "$archive" && exit 0 # somebody else has just made it
+    ! command -v flock >/dev/null || flock 9
+    is_current "$module" "$archive" && exit 0 # Another process has just created it.
     scratch=$(mktemp -d "$archive.XXXXXX") || exit 0
     trap 'rm -rf "$scratch"' EXIT
-    touch "$scratch/began" "$scratch/said" # a jar that changes meanwhile is newer than the archive
-    "$@" 9<&- &&
+    touch "$scratch/began" "$scratch/output" # A jar that changes meanwhile is newer than the archive.
+    "$1" "$scratch" "${@:2}" 9<&- &&
       java "-XX:SharedArchiveFile=$scratch/classes" -Xshare:dump -XX:+UseG1GC -Xlog:disable \
-        "-XX:SharedClassListFile=$scratch/list" -cp "$(class_path "$module")" >"$scratch/said" 2>&1 9<&- || exit 0
+        "-XX:SharedClassListFile=$scratch/list" -cp "$(class_path "$module")" >"$scratch/output" 2>&1 9<&- || exit 0
     touch -r "$scratch/began" "$scratch/classes"
     rm -f "$ROOT/$module"/target/classes-*.jsa
-    mv "$scratch/classes" "$archive" || true # in one step: a JVM that maps half an archive dies by SIGBUS
+    mv "$scratch/classes" "$archive" || true # In one step: a JVM that maps half an archive dies from SIGBUS.
   ) 9<"$ROOT/$module/target"
 }
 
-# make_command_classes MODULE MAIN ARGUMENT...: makes the archive by a command that ends by itself.
-make_command_classes() {
-  make_archive "$1" train_command "$@"
+# list_classes SCRATCH MODULE MAIN ARGUMENT...: a command for archive_classes, for a program that exits on its own.
+list_classes() {
+  java "-XX:DumpLoadedClassList=$1/list" "${SHORT_JVM[@]}" -cp "$(class_path "$2")" "${@:3}" >"$1/output" 2>&1
 }
 
-train_command() {
-  java "-XX:DumpLoadedClassList=$scratch/list" -cp "$(class_path "$1")" "${@:2}" >"$scratch/said" 2>&1
+archive_gateway_classes() {
+  archive_classes "$GATEWAY" list_gateway_classes
 }
 
-# make_shared_classes CONFIG: makes the gateway's archive by one with this configuration, which is started and ended.
-make_shared_classes() {
-  make_archive gateway-server train_gateway "$1"
-}
-
-train_gateway() {
-  local pid waited
-  java "-XX:DumpLoadedClassList=$scratch/list" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(gateway_class_path)" \
-    io.rollcall.server.Main --config "$1" --data-dir "$scratch/data" --port 0 --console-port 0 >"$scratch/said" 2>&1 &
+# Starts and stops a gateway with throwaway certificates. With the user's configuration, it might join a real cluster.
+list_gateway_classes() {
+  local scratch=$1 pid waited
+  say "archiving the gateway's classes, so that later starts are faster"
+  ROLLCALL_SKIP_BUILD=true "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null || return
+  java "-XX:DumpLoadedClassList=$scratch/list" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" io.rollcall.server.Main \
+    --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" --port 0 --console-port 0 >"$scratch/output" 2>&1 &
   pid=$!
-  trap 'kill "$pid"; exit 1' INT TERM # a background process ignores Ctrl-C
-  for ((waited = 0; waited < 600; waited++)); do
-    if grep -q '^Gateway ready' "$scratch/said" || ! kill -0 "$pid" 2>/dev/null; then
+  trap 'kill "$pid"; exit 1' INT TERM # A background process ignores Ctrl-C.
+  for ((waited = 0; waited < 900; waited++)); do
+    if grep -q '^Gateway ready' "$scratch/output" || ! kill -0 "$pid" 2>/dev/null; then
       break
     fi
     sleep 0.1
@@ -270,27 +280,25 @@ train_gateway() {
   kill "$pid" 2>/dev/null || true
   wait "$pid" || true
   trap - INT TERM
-  grep -q '^Gateway ready' "$scratch/said" && return
-  say "no archive of classes was made, so gateways start slower; the one that was to fill it said:"
-  cat "$scratch/said"
+  grep -q '^Gateway ready' "$scratch/output" && return
+  say "the classes were not archived, because the gateway did not start. It printed:"
+  cat "$scratch/output"
   return 1
 }
 
-# need_shared_classes: as use_shared_classes, but makes the gateway's archive first where it may write one.
-need_shared_classes() {
-  [[ ! -w $ROOT/gateway-server/target ]] || make_archive gateway-server train_throwaway_gateway
-  use_shared_classes
+# --- The gateway's offline tools
+
+# run_gateway_tool CLASS ARGUMENT...: replaces this script with the tool.
+run_gateway_tool() {
+  build
+  need_jdk
+  use_class_archive "$GATEWAY"
+  cd "$CALLER_DIR" || exit 1
+  exec java "${CLASS_ARCHIVE[@]}" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" "io.rollcall.server.$1" "${@:2}"
 }
 
-# A gateway with the user's configuration might join a real cluster.
-train_throwaway_gateway() {
-  say "archiving the gateway's classes, once for each build: it starts faster from now on"
-  "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null &&
-    train_gateway "$scratch/certs/gateway.yaml"
-}
-
-# run_with_etcd TASK FILE ARGUMENT...: runs a task on the registry in etcd, with the gateway's own options. FILE is empty for
-# a task without one; usage() prints its help.
+# run_with_etcd TASK NEEDS_FILE ARGUMENT...: runs a task on the registry in etcd, with the gateway's own options.
+# NEEDS_FILE is empty for a task that takes no file. The script must define usage().
 run_with_etcd() {
   local task=$1 needs_file=$2 file=
   shift 2
@@ -324,10 +332,5 @@ run_with_etcd() {
     echo "$task: expected a FILE (see --help)" >&2
     exit 2
   }
-  build gateway-server
-  need_jdk
-  use_shared_classes
-  cd "$CALLER_DIR"
-  exec java "${SHARED_CLASSES[@]}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(gateway_class_path)" \
-    io.rollcall.server.EtcdCopies "$task" "$file" "${options[@]}"
+  run_gateway_tool EtcdCopies "$task" "$file" ${options[@]+"${options[@]}"}
 }

@@ -1,7 +1,9 @@
-"""The real gateway in its own process, and a relay that stands for another of its addresses."""
+"""Gateway processes that the tests share, and a relay that stands for another address of a gateway."""
 
+import atexit
 import contextlib
 import functools
+import logging
 import os
 import re
 import selectors
@@ -14,19 +16,47 @@ import threading
 import time
 import unittest
 from pathlib import Path
-from typing import Callable, Dict, List, Optional, Set, Tuple
+from typing import Callable, List, Optional, Set, Tuple
+from unittest import mock
 
-from rollcall import GatewayClient
+from rollcall import GatewayClient, NodeSession
 
 ROOT = Path(__file__).resolve().parents[3]
-TARGET = ROOT / "gateway-server" / "target"
-PATIENCE_SECONDS = 30.0
+GATEWAY = ROOT / "gateway-server" / "core"
+TIMEOUT = 90.0
+"""How many seconds a test waits for something that must happen. It only detects a hang, and is never a speed limit."""
 LONG = os.environ.get("ROLLCALL_ALL") == "true"
 """Whether scripts/test --all runs the long forms."""
+LONG_LEASES = ("--heartbeat-interval", "1s", "--node-timeout", "1h", "--suspect-after", "1h", "--stream-grace", "1h")
+"""Options of a gateway whose nodes are neither suspected nor expired, however slowly the tests run."""
+SHORT_LEASES = ("--heartbeat-interval", "200ms", "--node-timeout", "2s")
+"""Options of a gateway whose nodes may expire at any time on a slow machine."""
 _OUTPUT = "gateway-output"
 
 
-def eventually(condition: Callable[[], object], what: str, seconds: float = PATIENCE_SECONDS) -> None:
+def long_form(test):
+    """Marks a test that exists only under scripts/test --all. Otherwise it is not even reported as skipped."""
+    return test if LONG else None
+
+
+def within(seconds: float) -> float:
+    """Returns a bound on real time under scripts/test --all, and otherwise TIMEOUT."""
+    return seconds if LONG else TIMEOUT
+
+
+def needs(packages: str, *parts: str):
+    """Skips a test if one of the programs or absolute paths is missing."""
+    missing = [part for part in parts if not (shutil.which(part) or os.path.isabs(part) and os.path.exists(part))]
+    reason = f"{missing[0]} is missing (on Debian or Ubuntu: apt-get install {packages})" if missing else ""
+    return unittest.skipIf(missing, reason)
+
+
+def interruptible():
+    """What a shell starts in the background ignores SIGINT, and so would all below it."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+
+def eventually(condition: Callable[[], object], what: str, seconds: float = TIMEOUT) -> None:
     """Waits until the condition holds; fails the test if it does not in time."""
     ends = time.monotonic() + seconds
     while not condition():
@@ -35,22 +65,26 @@ def eventually(condition: Callable[[], object], what: str, seconds: float = PATI
         time.sleep(0.02)
 
 
+def await_heartbeats(session: NodeSession, count: int) -> None:
+    """Waits until the gateway has acknowledged that many more heartbeats."""
+    for _ in range(count):
+        eventually(lambda before=session.heard_at: session.heard_at != before, "a heartbeat")
+
+
 class Files:
-    """Development certificates of a test, which may change them: nodes 1 to 3 of each namespace."""
+    """Development certificates for nodes 1 to 3 of each namespace. They are deleted when the process exits."""
 
     def __init__(self, *namespaces: str) -> None:
         self.directory = Path(tempfile.mkdtemp(prefix="rollcall-python"))
+        atexit.register(shutil.rmtree, self.directory)
         self.certs = self.directory / "certs"
-        self._options = [word for name in namespaces or ("alpha",) for word in ("--namespace", f"{name}:1-3")]
-        self.issue()
+        self.issue(*namespaces)
 
-    def issue(self) -> None:
-        """Makes what is missing."""
-        subprocess.run(
-            [str(ROOT / "scripts" / "dev-certs"), str(self.certs), *self._options],
-            check=True,
-            stdout=subprocess.DEVNULL,
-        )
+    def issue(self, *namespaces: str) -> None:
+        """Creates the files that are missing in these namespaces."""
+        options = [f"--namespace={name}:1-3" for name in namespaces]
+        command = [str(ROOT / "scripts" / "dev-certs"), str(self.certs), *options]
+        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
     def node(self, number: int, namespace: str = "alpha") -> Path:
         return self.certs / namespace / f"node-{number}"
@@ -62,23 +96,37 @@ class Files:
         shutil.copy(self.certs / "gateway" / "ca.pem", copy / "ca.pem")
         return copy
 
-    def remove(self) -> None:
-        shutil.rmtree(self.directory)
+
+@functools.lru_cache(maxsize=None)
+def foreign_files() -> Files:
+    """Returns certificates that no gateway trusts. Gateways serve a namespace t0, but neither alpha nor beta."""
+    return Files("t0", "alpha", "beta")
 
 
 @functools.lru_cache(maxsize=None)
-def _shared_classes(configuration: Path) -> List[str]:
-    """The options for the archive of classes that spares a gateway a third of its start; scripts/lib.sh makes it."""
-    script = 'source "$1"; make_shared_classes "$2" >&2; use_shared_classes; printf "%s\\n" "${SHARED_CLASSES[@]}"'
-    command = ["bash", "-c", script, "bash", str(ROOT / "scripts" / "lib.sh"), str(configuration)]
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.split()
+def _class_archive() -> List[str]:
+    """Returns the JVM options for the class-data archive that shortens a gateway's start. scripts/lib.sh creates it."""
+    script = 'source "$1"; archive_gateway_classes >&2; use_class_archive "$GATEWAY"; '
+    script += 'printf "%s\\n" "${CLASS_ARCHIVE[@]}"'
+    command = ["bash", "-c", script, "bash", str(ROOT / "scripts" / "lib.sh")]
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()
 
 
 class Gateway:
-    """A gateway process, with a new data directory unless one is given."""
+    """A gateway process with its own data directory. Its output goes to the logger "gateway"."""
 
-    def __init__(self, files: Files, *options: str, port: int = 0, data: Optional[Path] = None) -> None:
-        data = data or Path(tempfile.mkdtemp(dir=files.directory))
+    def __init__(self, files: Files, *options: str) -> None:
+        self._arguments = [
+            *("--config", str(files.certs / "gateway.yaml")),
+            *("--data-dir", tempfile.mkdtemp(dir=files.directory)),
+            *("--console-port", "0"),
+            *options,
+        ]
+        self.port = 0
+        self.start()
+
+    def start(self) -> None:
+        """Starts the process. After kill(), it has the same port and data as before."""
         self._output: List[str] = []
         self.process = subprocess.Popen(
             [
@@ -86,15 +134,13 @@ class Gateway:
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                *_shared_classes(files.certs / "gateway.yaml"),
+                f"@{GATEWAY}/jvm.options",
+                *_class_archive(),
                 "-cp",
-                f"{TARGET}/rollcall-gateway-server.jar:{TARGET}/lib/*",
+                f"{GATEWAY}/target/rollcall-gateway-server.jar:{GATEWAY}/target/lib/*",
                 "io.rollcall.server.Main",
-                *("--config", str(files.certs / "gateway.yaml")),
-                *("--data-dir", str(data)),
-                *("--port", str(port)),
-                *("--console-port", "0"),
-                *options,
+                *("--port", str(self.port)),
+                *self._arguments,
             ],
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -122,9 +168,14 @@ class Gateway:
         with self.process.stdout as lines:
             for line in lines:
                 self._output.append(line.rstrip())
+                logging.getLogger("gateway").info(line.rstrip())
                 self._ready = self._ready or re.match(
                     r"Gateway ready: nodes \S+:(?P<port>\d+), console \S+:(?P<console>\d+)", line
                 )
+
+    def reload(self) -> None:
+        """Makes the gateway read its files again. Does not wait for that."""
+        os.kill(self.process.pid, signal.SIGHUP)
 
     def stop(self) -> None:
         """Halts the process, as a long pause would."""
@@ -137,12 +188,6 @@ class Gateway:
         self.process.kill()
         self.process.wait()
         self._reader.join()
-
-    def __enter__(self) -> "Gateway":
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.kill()
 
 
 class Relay:
@@ -182,7 +227,7 @@ class Relay:
     def _pass_on(self, incoming: socket.socket) -> None:
         with incoming, contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self._to_port)) as outgoing:
             with self._lock:
-                if not self._is_open:
+                if not self._is_open or outgoing.getpeername()[1] != self._to_port:
                     return
                 self._open.add(incoming)
             try:
@@ -214,6 +259,12 @@ class Relay:
     def mend(self) -> None:
         self._is_open = True
 
+    def switch_to(self, gateway: Gateway) -> None:
+        """Cuts all connections, and forwards new ones to another gateway, as if the first had lost its store."""
+        self.cut()
+        self._to_port = gateway.port
+        self.mend()
+
     def close(self) -> None:
         with contextlib.suppress(OSError):
             self._listener.shutdown(socket.SHUT_RDWR)  # which ends accept()
@@ -223,42 +274,69 @@ class Relay:
             thread.join()
 
 
+@functools.lru_cache(maxsize=None)
+def _shared_files() -> Tuple[Files, List[str]]:
+    """Returns the certificates of all gateways, and the unused namespaces: one for each test that has been loaded."""
+
+    def count(case: type) -> int:
+        return len(unittest.defaultTestLoader.getTestCaseNames(case)) + sum(map(count, case.__subclasses__()))
+
+    namespaces = [f"t{i}" for i in range(count(GatewayCase))]
+    return Files(*namespaces), namespaces
+
+
+@functools.lru_cache(maxsize=None)
+def _shared_gateway(options: Tuple[str, ...]) -> Gateway:
+    gateway = Gateway(_shared_files()[0], *options)
+    atexit.register(gateway.kill)
+    return gateway
+
+
+def _time_out(*_: object) -> None:
+    raise AssertionError("the test hangs")
+
+
 class GatewayCase(unittest.TestCase):
-    """Each test has a namespace of its own, so that the tests of a class may share a gateway."""
+    """Each test has its own namespace, so that all tests can share a gateway."""
 
-    OPTIONS: Tuple[str, ...] = ()
-    files: Files
-    _namespaces: Dict[str, str]
-    _shared: Optional[Gateway]
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls._namespaces = {name: f"t{i}" for i, name in enumerate(unittest.defaultTestLoader.getTestCaseNames(cls))}
-        cls.files = Files(*cls._namespaces.values())
-        cls.addClassCleanup(cls.files.remove)
-        cls._shared = None
+    OPTIONS: Tuple[str, ...] = LONG_LEASES
 
     def setUp(self) -> None:
-        self.namespace = self._namespaces[self._testMethodName]
-        self.addCleanup(self._no_thread_is_left, set(threading.enumerate()))  # first, so that it runs last
+        self.files, unused = _shared_files()
+        self.namespace = unused.pop()
+        signal.signal(signal.SIGALRM, _time_out)
+        signal.alarm(int(5 * TIMEOUT))
+        self.addCleanup(signal.alarm, 0)
+        self.addCleanup(self._no_thread_is_left, set(threading.enumerate()))  # early, so that it runs late
+        if not LONG:
+            # A heartbeat would otherwise time out after a second, which a stalled machine can cause at any time.
+            patch = mock.patch("rollcall._session._SHORTEST_DEADLINE", TIMEOUT)
+            patch.start()
+            self.addCleanup(patch.stop)
 
     def _no_thread_is_left(self, before: Set[threading.Thread]) -> None:
         def left() -> List[str]:
             return [one.name for one in set(threading.enumerate()) - before if one.name != _OUTPUT]
 
         self.assertEqual([], [name for name in left() if name.startswith("rollcall")], "after close()")
-        eventually(lambda: not left(), "grpcio's own threads end, too", 5)
+        eventually(lambda: not left(), "grpcio's own threads end, too")
 
-    @classmethod
-    def shared(cls) -> Gateway:
-        """The gateway of all tests that leave it as it is."""
-        if cls._shared is None:
-            cls._shared = Gateway(cls.files, *cls.OPTIONS)
-            cls.addClassCleanup(cls._shared.kill)
-        return cls._shared
+    def shared(self, options: Optional[Tuple[str, ...]] = None) -> Gateway:
+        """Returns the gateway of all tests that use these options. A test must leave it running."""
+        return _shared_gateway(options or self.OPTIONS)
 
-    def start(self, *options: str, port: int = 0, data: Optional[Path] = None) -> Gateway:
-        gateway = Gateway(self.files, *self.OPTIONS, *options, port=port, data=data)
+    @contextlib.contextmanager
+    def killed(self, gateway: Gateway):
+        """Kills the gateway, and starts it again after the block."""
+        gateway.kill()
+        try:
+            yield
+        finally:
+            gateway.start()
+
+    def start(self, *options: str) -> Gateway:
+        """Starts a gateway for this test only."""
+        gateway = Gateway(self.files, *options)
         self.addCleanup(gateway.kill)
         return gateway
 
@@ -278,6 +356,6 @@ class GatewayCase(unittest.TestCase):
         return self.client_of(self.files.certs / self.namespace / "operator-admin", gateway.target)
 
     def client_of(self, credentials: Path, *targets: str) -> GatewayClient:
-        client = GatewayClient(targets, credentials)
+        client = GatewayClient(targets, credentials, timeout=TIMEOUT)
         self.addCleanup(client.close)
         return client

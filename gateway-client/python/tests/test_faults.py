@@ -7,9 +7,8 @@ import shutil
 import socket
 import subprocess
 import threading
-import time
 
-from harness import Files, GatewayCase, eventually
+from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, foreign_files, needs
 from rollcall import GatewayClient, GatewayError, SessionState
 from test_sessions import Heard
 
@@ -17,27 +16,19 @@ TRANSIENT, PERMANENT = True, False
 
 
 class FaultTest(GatewayCase):
-    OPTIONS = ("--heartbeat-interval", "200ms")
-
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.others = Files("t0", "elsewhere")
-        cls.addClassCleanup(cls.others.remove)
-
     def setUp(self):
         super().setUp()
+        self.others = foreign_files()
         self.directory = self.files.copy_of_node(1, self._testMethodName, self.namespace)
         self.certificate = self.directory / "cert.pem"
         self.token = self.directory / "token.jwt"
 
-    def fails(self, is_transient, *words, target=None, server_name=None):
+    def fails(self, is_transient, *words, target=None, server_name=None, timeout=TIMEOUT):
         target = target or self.shared().target
-        with GatewayClient(target, self.directory, server_name=server_name, timeout=2) as client:
-            begun = time.monotonic()
+        with GatewayClient(target, self.directory, server_name=server_name, timeout=timeout) as client:
             with self.assertRaises(GatewayError) as raised:
-                client.register("10.0.0.1", 5000, patience=1 if is_transient else 60)
-            self.assertLess(time.monotonic() - begun, 20)
+                # A client that retried a permanent fault would not return before the test times out.
+                client.register("10.0.0.1", 5000, patience=0 if is_transient else 86_400)
         for word in (target, *words):
             self.assertIn(str(word), str(raised.exception))
         self.assertIs(is_transient, raised.exception.is_transient, str(raised.exception))
@@ -60,10 +51,14 @@ class FaultTest(GatewayCase):
         self.fails(PERMANENT, f"refuses {self.certificate}")
 
     def test_the_namespace_is_not_served(self):
-        self.take(self.others.node(1, "elsewhere"))
+        self.take(self.others.node(1, "beta"))
         self.fails(PERMANENT, f"refuses {self.certificate}")
 
+    @needs("openssl", "openssl")
     def test_the_certificate_is_revoked(self):
+        gateway = self.shared()
+        connected = self.client(1, gateway.target)
+        connected.stats()
         issuer, work = self.files.certs / ".issuer" / self.namespace, self.directory
         (work / "index.txt").touch()
         (work / "ca.cnf").write_text(
@@ -76,7 +71,9 @@ class FaultTest(GatewayCase):
         configuration = self.files.certs / "gateway.yaml"
         bundle = f"    trust-bundle: {self.namespace}/ca.pem\n"
         configuration.write_text(configuration.read_text().replace(bundle, f"{bundle}    crl: {work}/crl.pem\n"))
-        self.fails(PERMANENT, f"refuses {self.certificate}", "revoked", target=self.start().target)
+        gateway.reload()
+        eventually(lambda: _is_refused(connected), "the gateway has loaded the revocation list")
+        self.fails(PERMANENT, f"refuses {self.certificate}", "revoked")
 
     def test_the_port_is_the_consoles(self):
         gateway = self.shared()
@@ -94,7 +91,8 @@ class FaultTest(GatewayCase):
 
     def test_whatever_listens_says_nothing(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            self.fails(TRANSIENT, "nothing has answered there yet", target=f"127.0.0.1:{silent.getsockname()[1]}")
+            target = f"127.0.0.1:{silent.getsockname()[1]}"
+            self.fails(TRANSIENT, "nothing has answered there yet", target=target, timeout=1)
 
     def test_the_name_is_not_known(self):
         self.fails(TRANSIENT, "the name nowhere.invalid is not known", target="nowhere.invalid:8090")
@@ -117,17 +115,28 @@ class FaultTest(GatewayCase):
         relay = self.relay(self.shared())
         heard = Heard()
         session = self.client_of(self.directory, relay.target).register("10.0.0.1", 5000, listener=heard)
+        session.heartbeat_interval = 0.1
         authorities = self.directory / "ca.pem"
         good = authorities.read_bytes()
         shutil.copy(self.others.certs / "gateway" / "ca.pem", authorities)
         eventually(lambda: len(heard.events) == 2, "the fault is told")
         self.assertIn(f"{authorities} does not hold that CA", heard.events[1])
         attempts = relay.accepted
-        time.sleep(2)  # ten heartbeats
+        other = self.client(2, self.shared().target).register("10.0.0.2", 5000)
+        other.heartbeat_interval = 0.1
+        await_heartbeats(other, 10)
         self.assertEqual((attempts, 2), (relay.accepted, len(heard.events)), "it is not tried at an outage's pace")
         authorities.write_bytes(good)
-        eventually(lambda: heard.events[-1] == "back", "the session goes on", 5)
+        eventually(lambda: heard.events[-1] == "back", "the session goes on")
         self.assertIs(SessionState.REGISTERED, session.state)
+
+
+def _is_refused(client):
+    try:
+        client.stats()
+    except GatewayError:
+        return True
+    return False
 
 
 class _Plain:

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import Files
+from harness import foreign_files, needs
 from rollcall import Credentials, CredentialsError, GatewayClient
 from rollcall._connections import address, canonical, preference
 from rollcall._credentials import Token
@@ -55,8 +55,7 @@ class PreferenceTest(unittest.TestCase):
 class CredentialsTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.files = Files("alpha", "beta")
-        cls.addClassCleanup(cls.files.remove)
+        cls.files = foreign_files()
 
     def setUp(self):
         self.directory = self.files.copy_of_node(1, self.id().rpartition(".")[2])
@@ -123,10 +122,12 @@ class CredentialsTest(unittest.TestCase):
         shutil.copy(self.files.node(2) / "key.pem", self.directory / "key.pem")
         self.refused("key.pem is not the key of")
 
+    @needs("openssl", "openssl")
     def test_a_certificate_that_has_ended_is_refused_before_anything_is_dialled(self):
         self.certificate("spiffe://rollcall.dev/ns/alpha/node/1", "20200102000000Z")
         self.refused("cert.pem ended at 2020-01-02 00:00:00 UTC", "write a new one")
 
+    @needs("openssl", "openssl")
     def test_a_certificate_without_a_spiffe_id_is_refused(self):
         self.certificate("https://node.example/", "20990101000000Z")
         self.refused("cert.pem names https://node.example/", "spiffe://DOMAIN/ns/NAMESPACE/node/ID")

@@ -7,20 +7,18 @@ import sys
 import time
 from unittest import mock
 
-from harness import GatewayCase, eventually
+from harness import TIMEOUT, GatewayCase, eventually, interruptible, within
 from rollcall.older import GatewayDiscoveryInterface, GRPCGatewayClient, GRPCGatewayDiscoveryMixin
 
 NODE = {"node_id", "ip_address", "port", "capabilities", "status", "last_seen", "join_timestamp", "metadata"}
 REGISTRATION = {"status", "node_id", "is_bootstrap", "registry_version", "message", "nodes", "leader"}
-SOON = 5
+SOON = within(5)
 
 
 class OlderCase(GatewayCase):
-    OPTIONS = ("--heartbeat-interval", "1s", "--node-timeout", "4s")
-
     def older(self, number, port=None, **options):
         port = port or self.shared().port
-        client = GRPCGatewayClient("localhost", port, credentials=str(self.node(number)), **options)
+        client = GRPCGatewayClient("localhost", port, credentials=str(self.node(number)), timeout=TIMEOUT, **options)
         self.addCleanup(client.shutdown)
         return client
 
@@ -58,8 +56,8 @@ class OlderClientTest(OlderCase):
         self.assertEqual(NODE, set(node))
         self.assertEqual((1, "10.0.0.1", 5000), (node["node_id"], node["ip_address"], node["port"]))
         self.assertEqual((["raft"], "active", {"zone": "a"}), (node["capabilities"], node["status"], node["metadata"]))
-        self.assertAlmostEqual(time.time(), node["last_seen"], delta=30)
-        self.assertAlmostEqual(time.time(), node["join_timestamp"], delta=30)
+        self.assertAlmostEqual(time.time(), node["last_seen"], delta=TIMEOUT)
+        self.assertAlmostEqual(time.time(), node["join_timestamp"], delta=TIMEOUT)
         self.assertEqual(1, leader["node_id"], "a founder without a term is recorded as leader")
         self.assertEqual("updated", client.register_node(1, "10.0.0.9", 5000, ["raft"])["status"])
 
@@ -67,10 +65,10 @@ class OlderClientTest(OlderCase):
         client = self.older(1)
         client.heartbeat_interval = 0.1
         client.register_node(1, "10.0.0.1", 5000, [])
-        self.assertEqual(0.1, client.heartbeat_interval)
+        self.assertEqual((0.1, 0.1), (client.heartbeat_interval, client._session.heartbeat_interval))
         for _ in range(3):
             before = client.last_heartbeat
-            eventually(lambda before=before: client.last_heartbeat > before, "a heartbeat", 0.9)
+            eventually(lambda before=before: client.last_heartbeat > before, "a heartbeat", within(0.9))
 
     def test_discover_cluster(self):
         first = self.older(1).discover_cluster(1, "10.0.0.1", 5000, ["raft"])
@@ -89,7 +87,7 @@ class OlderClientTest(OlderCase):
         version = other.register_node(2, "10.0.0.2", 5000, [])["registry_version"]
         health = client.health_check()
         self.assertEqual(("healthy", {"status", "timestamp", "version"}), (health["status"], set(health)))
-        self.assertAlmostEqual(time.time(), health["timestamp"], delta=30)
+        self.assertAlmostEqual(time.time(), health["timestamp"], delta=TIMEOUT)
         self.assertEqual([2], [node["node_id"] for node in client.get_nodes()])
         self.assertEqual([1, 2], [node["node_id"] for node in client.get_nodes(exclude_self=False)])
         self.assertIs(True, client.update_leader(2))
@@ -122,7 +120,7 @@ class OlderClientTest(OlderCase):
         self.assertEqual([1], [node["node_id"] for node in self.older(2).get_nodes()])
 
     def test_a_failed_request_is_tried_again_and_told_and_does_not_raise(self):
-        client = self.older(1, port=1, timeout=1, max_retry_attempts=2)
+        client = self.older(1, port=1, max_retry_attempts=2)
         lost = client.on_connection_lost = mock.Mock()
         failed = client.on_registration_failure = mock.Mock()
         begun = time.monotonic()
@@ -140,7 +138,7 @@ class OlderClientTest(OlderCase):
 
     def test_an_outage_is_told_and_the_node_comes_back(self):
         relay = self.relay(self.shared())
-        client = self.older(1, port=relay.port, timeout=1, max_retry_attempts=1)
+        client = self.older(1, port=relay.port, max_retry_attempts=1)
         lost = client.on_connection_lost = mock.Mock()
         failed = client.on_heartbeat_failure = mock.Mock()
         client.register_node(1, "10.0.0.1", 5000, [])
@@ -175,11 +173,11 @@ class OlderClientTest(OlderCase):
         command = [sys.executable, "-m", "rollcall.older", "--gateway-host", "localhost", "--log-level", "INFO"]
         command += ["--gateway-port", str(self.shared().port), "--node-id", "1", "--ip", "127.0.0.1", "--port", "5000"]
         command += ["--credentials", str(self.node(1))]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, preexec_fn=interruptible) as process:
             lines = [process.stdout.readline() for _ in range(4)]
             self.assertEqual(["raft", "gossip", "test"], self.older(2).get_nodes()[0]["capabilities"])
             process.send_signal(signal.SIGINT)
-            self.assertEqual(0, process.wait(10))
+            self.assertEqual(0, process.wait(TIMEOUT))
         self.assertRegex("".join(lines), "bootstrap: True\nmembers:.*\nleader: .*\nstatistics: .*'total_nodes': 1")
 
 

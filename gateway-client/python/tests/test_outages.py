@@ -1,4 +1,7 @@
-"""A gateway that comes and goes: a node is a member again within two heartbeat intervals, and nothing is left over."""
+"""A gateway that comes and goes: a node is a member again within two heartbeat intervals, and nothing is left over.
+
+Only scripts/test --all asserts real times.
+"""
 
 import gc
 import os
@@ -8,17 +11,16 @@ import time
 from operator import le
 
 import grpc
-from harness import LONG, GatewayCase, eventually
+from harness import LONG, LONG_LEASES, SHORT_LEASES, GatewayCase, await_heartbeats, eventually, long_form, within
 from rollcall import GatewayClient, SessionState
 from test_sessions import Heard
 
 INTERVAL = 2.0
-SOON = 2 * INTERVAL
-HALT = 30.0 if LONG else 6.0
+SOON = within(2 * INTERVAL)
 
 
 class OutageTest(GatewayCase):
-    OPTIONS = ("--heartbeat-interval", f"{INTERVAL:.0f}s", "--node-timeout", "5s")
+    OPTIONS = ("--heartbeat-interval", f"{INTERVAL:.0f}s", "--node-timeout", "5s") if LONG else LONG_LEASES
 
     def setUp(self):
         super().setUp()
@@ -34,35 +36,40 @@ class OutageTest(GatewayCase):
         eventually(lambda: session.state is SessionState.REGISTERED, "it is registered", ends - time.monotonic())
         self.assertEqual(["active"], [node.status for node in self.operator(gateway).nodes()])
 
+    @long_form
     def test_a_gateway_is_killed_and_started_again(self):
-        data = self.files.directory / "kept"
-        gateway = self.start(data=data)
+        """The default run checks the same without time limits, in test_watches."""
+        gateway = self.shared()
         session = self.register(gateway.target)
-        gateway.kill()
-        eventually(lambda: session.disconnected_since, "the outage is noticed", SOON)
-        self.is_member_again(session, self.start(data=data, port=gateway.port))
+        with self.killed(gateway):
+            eventually(lambda: session.disconnected_since, "the outage is noticed", SOON)
+        self.is_member_again(session, gateway)
         self.assertEqual(1, self.heard.events.count("registered"), self.heard.events)
 
     def test_a_gateway_starts_again_with_an_empty_store(self):
-        gateway = self.start("--store", "memory")
-        session = self.register(gateway.target)
+        gateway = self.shared()
+        relay = self.relay(self.shared(SHORT_LEASES))
+        session = self.register(relay.target)
         self.assertTrue(session.is_bootstrap)
         session.joined()
         registry = session.registration.at.registry_id
-        gateway.kill()
+        relay.cut()
         eventually(lambda: session.disconnected_since, "the outage is noticed", SOON)
-        gateway = self.start("--store", "memory", port=gateway.port)
+        registrations = self.heard.events.count("registered")
+        relay.switch_to(gateway)
+        eventually(lambda: self.heard.events.count("registered") > registrations, "it registers again", SOON)
         self.is_member_again(session, gateway)
         self.assertNotEqual(registry, session.registration.at.registry_id)
         self.assertFalse(session.is_bootstrap, "a member founds no second cluster")
-        self.assertEqual(2, self.heard.events.count("registered"), self.heard.events)
+        self.assertEqual(registrations + 1, self.heard.events.count("registered"), self.heard.events)
 
+    @long_form
     def test_a_gateway_is_halted_for_longer_than_a_lease(self):
         gateway = self.shared()
         session = self.register(gateway.target)
         gateway.stop()
         try:
-            time.sleep(HALT)
+            time.sleep(30)
         finally:
             gateway.go_on()
         self.is_member_again(session, gateway)
@@ -71,13 +78,15 @@ class OutageTest(GatewayCase):
     def test_a_heartbeat_waits_no_longer_than_a_call(self):
         gateway = self.shared()
         with GatewayClient([gateway.target], self.node(1), timeout=1.5) as client:
-            client.register("10.0.0.1", 5000, listener=self.heard)
+            session = client.register("10.0.0.1", 5000, listener=self.heard)
             gateway.stop()
             try:
                 eventually(lambda: len(self.heard.events) > 1, "the outage is noticed")
             finally:
                 gateway.go_on()
+            self.is_member_again(session, gateway)
         self.assertIn("no answer to a heartbeat within 1.5 s", self.heard.events[1])
+        self.assertEqual(1, self.heard.events.count("registered"), self.heard.events)
 
     def test_a_node_moves_to_the_other_address(self):
         gateway = self.shared()
@@ -99,18 +108,19 @@ class OutageTest(GatewayCase):
         session = client.register("10.0.0.1", 5000, listener=self.heard)
         for name in ("cert.pem", "key.pem", "token.jwt"):
             (self.node(1) / name).unlink()
-        self.files.issue()
-        before, heard_at = relay.accepted, session.heard_at
+        self.files.issue(self.namespace)
+        before = relay.accepted
         for name in ("key.pem", "cert.pem", "token.jwt"):
             shutil.copy(self.node(1) / name, directory / "new")
             os.replace(directory / "new", directory / name)
         eventually(lambda: relay.accepted > before, "a connection with the new certificate", SOON)
-        eventually(lambda: session.heard_at > heard_at, "a heartbeat on it", SOON)
+        await_heartbeats(session, 1)
         self.assertEqual(["registered"], self.heard.events, "no heartbeat is lost")
 
+    @long_form
     def test_connections_end_by_their_age(self):
-        age, seconds = (5, 60) if LONG else (1, 8)
-        gateway = self.start("--max-connection-age", f"{age}s", "--max-connection-age-grace", "1s")
+        age, seconds = 5, 60
+        gateway = self.start(*self.OPTIONS, "--max-connection-age", f"{age}s", "--max-connection-age-grace", "1s")
         relay = self.relay(gateway)
         statuses = []
         watch = self.client(2, gateway.target).watch()

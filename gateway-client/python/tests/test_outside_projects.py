@@ -1,19 +1,17 @@
 """A project outside this checkout, made by following a README alone, joins, watches and leaves: Python, Node.js, Go."""
 
-import os
 import re
-import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import threading
-import unittest
 from pathlib import Path
 
-from harness import ROOT, GatewayCase, eventually
+from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, needs
 
 CLIENTS = ROOT / "gateway-client"
+GO_PACKAGES = "golang-github-golang-protobuf-1-5-dev golang-google-grpc-dev golang-go protoc-gen-go protoc-gen-go-grpc"
 # As each language writes a list.
 ALONE = r"members: \[?1\]?; leader: 1"
 TOGETHER = r"members: \[?1,? ?2\]?; leader: 1"
@@ -26,20 +24,7 @@ def blocks(readme, heading):
     return re.findall(r"^```\w*\n(.*?)^```$", text, flags=re.MULTILINE | re.DOTALL)
 
 
-def needs(*parts):
-    """Skips a test where scripts/test may not install these programs and files; CI skips nothing."""
-    missing = [part for part in parts if not (shutil.which(part) or os.path.isabs(part) and os.path.exists(part))]
-    return unittest.skipIf(missing and not os.environ.get("CI"), f"not installed: {', '.join(missing)}")
-
-
-def interruptible():
-    """What a shell starts in the background ignores SIGINT, and so would all below it."""
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
-
-
 class OutsideProjectTest(GatewayCase):
-    OPTIONS = ("--heartbeat-interval", "500ms", "--node-timeout", "3s")
-
     def setUp(self):
         super().setUp()
         self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
@@ -83,7 +68,7 @@ class OutsideProjectTest(GatewayCase):
         self.assertEqual(1, operator.reset_bootstrap("a trial", force=True).epoch - other.registration.at.epoch)
         eventually(lambda: operator.stats().bootstrap_initiated, "it is told to found the next cluster")
         node.send_signal(signal.SIGINT)
-        node.wait(10)
+        node.wait(TIMEOUT)
         self.assertEqual([], operator.nodes(), "it has left, and did not just expire")
 
     def test_python(self):
@@ -92,13 +77,13 @@ class OutsideProjectTest(GatewayCase):
         (self.directory / "join.py").write_text(program)
         self.joins_watches_and_leaves(f"{sys.executable} join.py localhost:8090 dev-certs/alpha/node-1")
 
-    @needs("node", "npm")
+    @needs("nodejs npm", "node", "npm")
     def test_node(self):
         make, run = blocks(CLIENTS / "README.md", "Node.js")
         self.run_in_it(make)
         self.joins_watches_and_leaves(run)
 
-    @needs("go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc")
+    @needs(GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc")
     def test_go(self):
         _, make, run = blocks(CLIENTS / "README.md", "Go")
         self.run_in_it(make)

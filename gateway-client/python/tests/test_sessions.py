@@ -1,14 +1,10 @@
 """A node's life with a gateway that is there: registrations, their ends, leaders, and heartbeats without a stream."""
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
-from harness import GatewayCase, eventually
-from rollcall import GatewayClient, GatewayError, SessionListener, SessionState
-
-INTERVAL = 0.5
-NODE_TIMEOUT = 4.0
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
+from rollcall import GatewayError, SessionListener, SessionState
 
 
 class Heard(SessionListener):
@@ -37,8 +33,6 @@ class Heard(SessionListener):
 
 
 class SessionTest(GatewayCase):
-    OPTIONS = ("--heartbeat-interval", f"{INTERVAL * 1000:.0f}ms", "--node-timeout", f"{NODE_TIMEOUT:.0f}s")
-
     def test_from_the_first_second_to_the_last(self):
         gateway = self.shared()
         with self.client(1, gateway.target) as first, self.client(2, gateway.target) as second:
@@ -58,10 +52,19 @@ class SessionTest(GatewayCase):
             self.assertEqual("healthy", first.health().status)
             one.update(metadata={"zone": "b"}, capabilities=["raft", "gossip"])
             self.assertEqual({"zone": "b"}, dict(second.nodes()[0].metadata))
-            time.sleep(NODE_TIMEOUT + 1)  # heartbeats keep both
+            seen = max(node.last_seen for node in first.nodes())
+            eventually(lambda: all(node.last_seen > seen for node in first.nodes()), "a heartbeat of each node")
             self.assertEqual(["active", "active"], [node.status for node in first.nodes()])
             one.close()
             self.assertEqual([2], [node.id for node in second.nodes()])
+
+    @long_form
+    def test_heartbeats_keep_a_node_for_longer_than_its_lease(self):
+        client = self.client(1, self.shared(SHORT_LEASES).target)
+        heard = Heard()
+        await_heartbeats(client.register("10.0.0.1", 5000, listener=heard), 25)
+        self.assertEqual(["active"], [node.status for node in client.nodes()])
+        self.assertEqual(1, heard.events.count("registered"), heard.events)
 
     def test_the_latest_registration_wins_and_the_displaced_session_ends(self):
         gateway = self.shared()
@@ -70,7 +73,7 @@ class SessionTest(GatewayCase):
         new = self.client(1, gateway.target).register("10.0.0.9", 5000)
         eventually(lambda: old.state is SessionState.REPLACED, "the old session is over")
         eventually(lambda: heard.events[-1] == "replaced", "the listener is told")
-        time.sleep(2 * INTERVAL)
+        self.assertTrue(new.heartbeat())
         self.assertIs(SessionState.REGISTERED, new.state)
 
     def test_a_removed_node_does_not_come_back(self):
@@ -97,11 +100,11 @@ class SessionTest(GatewayCase):
         with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION"):
             operator.reset_bootstrap("a trial")
         epoch = operator.reset_bootstrap("a trial", force=True).epoch
-        eventually(lambda: session.registration.at.epoch == epoch, "the new epoch", 5)
+        eventually(lambda: session.registration.at.epoch == epoch, "the new epoch")
         self.assertTrue(session.is_bootstrap)
 
     def test_a_session_whose_lease_has_expired_registers_anew(self):
-        gateway = self.shared()
+        gateway = self.shared(SHORT_LEASES)
         relay = self.relay(gateway)
         session = self.client(1, relay.target).register("10.0.0.1", 5000)
         first = session.registration.incarnation
@@ -109,7 +112,7 @@ class SessionTest(GatewayCase):
         stats = self.operator(gateway).stats
         eventually(lambda: stats().active_nodes == 0, "the lease has expired")
         relay.mend()
-        eventually(lambda: stats().active_nodes == 1, "the node is registered again", 5)
+        eventually(lambda: stats().active_nodes == 1, "the node is registered again")
         eventually(lambda: session.registration.incarnation != first, "as a new session")
 
     def test_heartbeats_are_calls_where_no_stream_is_served(self):
@@ -125,6 +128,7 @@ class SessionTest(GatewayCase):
     def _stays_registered(self, proxy):
         session = self.client(1, proxy.target).register("10.0.0.1", 5000)
         incarnation = session.registration.incarnation
+        session.heartbeat_interval = 0.1
         eventually(lambda: proxy.calls.count("Heartbeat") > 5, "heartbeats are sent call by call")
         self.assertIs(SessionState.REGISTERED, session.state)
         self.assertEqual((incarnation, None), (session.registration.incarnation, session.disconnected_since))
@@ -151,7 +155,8 @@ class _Proxy(grpc.GenericRpcHandler):
     def service(self, handler_call_details):
         path = handler_call_details.method
         if path.endswith("/KeepAlive"):
-            self.streams += 1
+            # After many more calls, the client tries a stream again.
+            self.streams += self.calls.count("Heartbeat") <= 5
             return grpc.stream_stream_rpc_method_handler(self._keep_alive) if self._lasting else None
         return grpc.unary_unary_rpc_method_handler(lambda request, _: self._pass_on(path, request))
 
@@ -162,7 +167,7 @@ class _Proxy(grpc.GenericRpcHandler):
     def _pass_on(self, path, request, counts=True):
         if counts:
             self.calls.append(path.rpartition("/")[2])
-        return self._gateway.unary_unary(path)(request, metadata=self._token, timeout=10)
+        return self._gateway.unary_unary(path)(request, metadata=self._token, timeout=TIMEOUT)
 
     def __enter__(self):
         self._server.start()

@@ -1,7 +1,7 @@
 package io.rollcall.adminui;
 
+import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -36,7 +36,10 @@ class AccountsTest extends ConsoleTest {
 
     @Test
     void newAccount_signsInOnce_choosesAPassword_andSeesItsNamespaces() throws Exception {
-        Browser anna = fixture.signedIn("anna", "operator", "alpha");
+        String oneTime = ConsoleFixture.secret(add("anna", ConsoleFixture.access("operator", "alpha")));
+        Browser anna = fixture.stranger();
+        assertThat(anna.signInAs("anna", oneTime).statusCode()).isEqualTo(303);
+        assertThat(anna.choosePassword("the password of anna").statusCode()).isEqualTo(303);
         assertThat(anna.get("/account").body()).contains("operator of alpha").doesNotContain("href=\"/accounts\"");
         assertThat(anna.get("/").body()).contains("/namespaces/alpha").doesNotContain("beta");
         assertThat(admin.get("/accounts").body()).contains("data-user=\"anna\"", "you");

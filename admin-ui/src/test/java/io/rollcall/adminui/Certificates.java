@@ -1,11 +1,12 @@
 package io.rollcall.adminui;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.KeyStore.PasswordProtection;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -26,20 +27,22 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
 
     private static final String PASSWORD = "changeit";
 
-    /** Key stores by their algorithm. keytool is a JVM of its own, and takes longer than most tests. */
-    private static final Map<String, byte[]> MADE = new HashMap<>();
+    /** Keys by algorithm. Running keytool and decrypting its key store take longer than most tests. */
+    private static final Map<String, PrivateKeyEntry> KEYS = new HashMap<>();
 
     /** @param algorithm EC or RSA; each test of this JVM gets the same certificate for it */
-    static Certificates in(Path directory, String algorithm) throws IOException, GeneralSecurityException {
-        Path store = directory.resolve(algorithm + ".p12");
-        synchronized (MADE) {
-            if (!MADE.containsKey(algorithm)) {
-                generate(store, algorithm);
-                MADE.put(algorithm, Files.readAllBytes(store));
-            }
-            Files.write(store, MADE.get(algorithm));
+    static synchronized Certificates in(Path directory, String algorithm) throws IOException, GeneralSecurityException {
+        if (!KEYS.containsKey(algorithm)) {
+            Path store = directory.resolve(algorithm + ".p12");
+            generate(store, algorithm);
+            KEYS.put(algorithm, (PrivateKeyEntry)
+                    KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray()).getEntry("console", protection()));
         }
-        return read(directory, store, algorithm);
+        return write(directory, KEYS.get(algorithm), algorithm);
+    }
+
+    private static PasswordProtection protection() {
+        return new PasswordProtection(PASSWORD.toCharArray());
     }
 
     private static void generate(Path store, String algorithm) throws IOException {
@@ -63,20 +66,19 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
                 store.toString()));
     }
 
-    private static Certificates read(Path directory, Path store, String algorithm)
+    private static Certificates write(Path directory, PrivateKeyEntry entry, String algorithm)
             throws IOException, GeneralSecurityException {
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(store)) {
-            keys.load(in, PASSWORD.toCharArray());
-        }
+        KeyStore keys = KeyStore.getInstance("JKS"); // PKCS12 would derive a key in 10,000 rounds for each use.
+        keys.load(null, null);
+        keys.setEntry("console", entry, protection());
         Path chain = pem(
                 directory.resolve(algorithm + "-cert.pem"),
                 "CERTIFICATE",
-                keys.getCertificate("console").getEncoded());
+                entry.getCertificate().getEncoded());
         Path key = pem(
                 directory.resolve(algorithm + "-key.pem"),
                 "PRIVATE KEY",
-                keys.getKey("console", PASSWORD.toCharArray()).getEncoded());
+                entry.getPrivateKey().getEncoded());
 
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
@@ -100,6 +102,7 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
     private static void keytool(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(arguments);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes());

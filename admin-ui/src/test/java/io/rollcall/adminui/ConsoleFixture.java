@@ -4,8 +4,13 @@ import com.password4j.Argon2Function;
 import com.password4j.Password;
 import com.password4j.types.Argon2;
 import io.rollcall.adminui.AdminConsole.Settings;
+import io.rollcall.adminui.ConsoleStore.Kind;
+import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.live.LiveTimings;
 import io.rollcall.adminui.oidc.OidcSettings;
+import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Role;
+import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -13,32 +18,28 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A console over a {@link FakeBackend}, with clocks that a test moves. */
-final class ConsoleFixture implements AutoCloseable {
+public final class ConsoleFixture implements AutoCloseable {
     private static final String PASSWORD = "the password of admin";
     private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
 
-    /** Of {@link #PASSWORD}, with next to no work. */
-    private static final String HASH = Password.hash(PASSWORD)
-            .addRandomSalt(16)
-            .with(Argon2Function.getInstance(64, 1, 1, 32, Argon2.ID))
-            .getResult();
-
-    final FakeBackend backend = new FakeBackend();
+    public final FakeBackend backend = new FakeBackend();
     final RememberingAudit audit = new RememberingAudit();
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
+    private final RememberingStore store;
     final Certificates certificates;
     final Path data;
-    final AdminConsole console;
+    public final AdminConsole console;
 
     /** A console whose administrator has chosen a password. */
-    ConsoleFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
+    public ConsoleFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
         this(withAdministrator(directory), timings, new RememberingStore(), new TestClock());
     }
 
@@ -52,6 +53,7 @@ final class ConsoleFixture implements AutoCloseable {
             Path directory, LiveTimings timings, RememberingStore store, TestClock clock, Optional<OidcSettings> issuer)
             throws IOException, GeneralSecurityException {
         this.clock = clock;
+        this.store = store;
         certificates = Certificates.in(directory, "EC");
         data = directory.resolve("data");
         console = AdminConsole.start(
@@ -64,11 +66,18 @@ final class ConsoleFixture implements AutoCloseable {
                 clock);
     }
 
+    /** Starts a console that also accepts the users of this issuer, with roles as in {@code --oidc-roles}. */
+    public static ConsoleFixture withIssuer(Path directory, SmallIssuer issuer, String roles)
+            throws IOException, GeneralSecurityException {
+        Optional<OidcSettings> settings = Optional.of(issuer.settings(ServerTrust.OF_THE_JVM, roles));
+        return new ConsoleFixture(directory, quiet(200), new RememberingStore(), new TestClock(), settings);
+    }
+
     /** Leaves the administrator there as an earlier build kept it. */
     static Path withAdministrator(Path directory) throws IOException {
         Files.writeString(
                 Files.createDirectories(directory.resolve("data")).resolve("console-admin.json"),
-                "{\"user\": \"admin\", \"password_hash\": \"" + HASH + "\"}");
+                "{\"user\": \"admin\", \"password_hash\": \"" + cheapHash(PASSWORD) + "\"}");
         return directory;
     }
 
@@ -78,17 +87,17 @@ final class ConsoleFixture implements AutoCloseable {
     }
 
     /** Nothing by itself: only changes are signalled. */
-    static LiveTimings quiet(int streams) {
+    public static LiveTimings quiet(int streams) {
         return new LiveTimings(streams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         ticker.advance(time);
         clock.advance(time);
     }
 
     /** The administrator's: the one-time password as long as there is one. */
-    String password() throws IOException {
+    public String password() throws IOException {
         Path oneTime = data.resolve("console-admin-password");
         return Files.exists(oneTime) ? Files.readString(oneTime).strip() : PASSWORD;
     }
@@ -103,17 +112,34 @@ final class ConsoleFixture implements AutoCloseable {
         return browser;
     }
 
+    /** Signs in as the administrator, and returns the value of the session cookie. */
+    public String newSession() throws IOException {
+        return signedIn().cookie();
+    }
+
     /**
-     * Somebody for whom the administrator has made an account, and who has chosen a password.
+     * Stores an account whose password is "the password of USER", and signs in with it.
      *
      * @param namespaces none: all
      */
     Browser signedIn(String user, String role, String... namespaces) throws IOException {
-        String oneTime = issue(signedIn(), "/accounts", Map.of("user", user), role, namespaces);
+        String password = "the password of " + user;
+        Role granted = Role.valueOf(role.toUpperCase(Locale.ROOT));
+        Access access = namespaces.length == 0 ? Access.everywhere(granted) : Access.in(List.of(namespaces), granted);
+        new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
+                .put(user, new Account(user, access, cheapHash(password), "1"));
+        store.report();
         Browser browser = stranger();
-        expect(303, browser.signInAs(user, oneTime));
-        expect(303, browser.choosePassword("the password of " + user));
+        expect(303, browser.signInAs(user, password));
         return browser;
+    }
+
+    /** The console checks a stored hash with that hash's parameters, so these passwords cost almost no CPU. */
+    private static String cheapHash(String password) {
+        return Password.hash(password)
+                .addRandomSalt(16)
+                .with(Argon2Function.getInstance(64, 1, 1, 32, Argon2.ID))
+                .getResult();
     }
 
     /** An API token that the administrator has made. */

@@ -1,8 +1,8 @@
 package io.rollcall.adminui;
 
+import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.adminui.DiscoveryBackend.Reply;
 import io.rollcall.adminui.DiscoveryBackend.Request;
@@ -156,7 +156,7 @@ class DiscoveryServerTest {
 
     private static HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("https://localhost:" + server.port() + path))
-                .timeout(Duration.ofSeconds(30));
+                .timeout(Waiting.TIMEOUT);
     }
 
     private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {

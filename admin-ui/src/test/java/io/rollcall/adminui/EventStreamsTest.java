@@ -1,7 +1,7 @@
 package io.rollcall.adminui;
 
+import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.adminui.live.LiveTimings;
 import java.io.IOException;
@@ -22,8 +22,8 @@ class EventStreamsTest {
     @Test
     void change_isSignalledToWhoFollowsIt_andToNobodyElse() throws Exception {
         try (ConsoleFixture fixture = console(ConsoleFixture.quiet(200))) {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-            fixture.backend.found("beta", 1, List.of(FakeBackend.leader(6)));
+            prepare(fixture, "alpha", 1);
+            prepare(fixture, "beta", 6);
             Browser browser = fixture.signedIn();
             try (Browser.Stream all = browser.events("/api/v1/events");
                     Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
@@ -49,9 +49,9 @@ class EventStreamsTest {
     void aChange_isReadOnceForThoseWhoFollowTheSame() throws Exception {
         try (ConsoleFixture fixture = console(ConsoleFixture.quiet(200))) {
             for (int other = 0; other < 100; other++) {
-                fixture.backend.found("other-" + other, 1, List.of(FakeBackend.leader(1)));
+                prepare(fixture, "other-" + other, 1);
             }
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+            prepare(fixture, "alpha", 1);
             Browser browser = fixture.signedIn();
             try (Browser.Stream all = browser.events("/api/v1/events");
                     Browser.Stream allToo = browser.events("/api/v1/events");
@@ -75,8 +75,8 @@ class EventStreamsTest {
     @Test
     void constantChange_isSignalledOnceAPause() throws Exception {
         try (ConsoleFixture fixture = console(pausing(Duration.ofHours(1)))) {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-            fixture.backend.found("beta", 1, List.of(FakeBackend.leader(6)));
+            prepare(fixture, "alpha", 1);
+            prepare(fixture, "beta", 6);
             Browser browser = fixture.signedIn();
             try (Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
                     Browser.Stream beta = browser.events("/api/v1/namespaces/beta/events")) {
@@ -95,7 +95,7 @@ class EventStreamsTest {
     @Test
     void theLastOfManyChanges_isSignalled_onceThePauseIsOver() throws Exception {
         try (ConsoleFixture fixture = console(pausing(Duration.ofSeconds(1)))) {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+            prepare(fixture, "alpha", 1);
             try (Browser.Stream alpha = fixture.signedIn().events("/api/v1/namespaces/alpha/events")) {
                 await().until(() -> greeted(alpha));
                 fixture.backend.join("alpha", FakeBackend.node(2));
@@ -116,7 +116,7 @@ class EventStreamsTest {
     @Test
     void aChangeThatCannotBeRead_isSignalledByALaterTick() throws Exception {
         try (ConsoleFixture fixture = console(ConsoleFixture.quiet(200))) {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+            prepare(fixture, "alpha", 1);
             try (Browser.Stream alpha = fixture.signedIn().events("/api/v1/namespaces/alpha/events")) {
                 await().until(() -> greeted(alpha));
                 fixture.backend.failures.set(2);
@@ -129,7 +129,7 @@ class EventStreamsTest {
     @Test
     void fragmentFetchedAfterASignal_holdsTheChange() throws Exception {
         try (ConsoleFixture fixture = console(ConsoleFixture.quiet(200))) {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+            prepare(fixture, "alpha", 1);
             Browser browser = fixture.signedIn();
             try (Browser.Stream stream = browser.events("/api/v1/namespaces/alpha/events")) {
                 await().until(() -> greeted(stream));
@@ -200,7 +200,7 @@ class EventStreamsTest {
     @Test
     void writerIsNeverHeldUp_byBrowsersThatDoNotRead() throws Exception {
         try (ConsoleFixture fixture = console(ConsoleFixture.quiet(200))) {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+            prepare(fixture, "alpha", 1);
             Browser browser = fixture.signedIn();
             try (Browser.Stream reads = browser.events("/api/v1/events")) {
                 await().until(() -> greeted(reads));
@@ -229,6 +229,10 @@ class EventStreamsTest {
 
     private ConsoleFixture console(LiveTimings timings) throws IOException, GeneralSecurityException {
         return new ConsoleFixture(directory, timings);
+    }
+
+    private static void prepare(ConsoleFixture fixture, String namespace, int leader) {
+        fixture.backend.unannounced(() -> fixture.backend.found(namespace, 1, List.of(FakeBackend.leader(leader))));
     }
 
     private static boolean greeted(Browser.Stream stream) {

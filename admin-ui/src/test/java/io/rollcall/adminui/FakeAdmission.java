@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Remembers what was decided; of quotas it takes numbers alone. */
-final class FakeAdmission implements ConsoleAdmission {
+public final class FakeAdmission implements ConsoleAdmission {
     final List<CertificateBlock> blocks = new CopyOnWriteArrayList<>();
     final List<QuotaChange> changes = new CopyOnWriteArrayList<>();
 

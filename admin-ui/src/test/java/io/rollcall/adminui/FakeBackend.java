@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A gateway that obeys its test: nothing happens in it unless told, and it tells its listeners at once. */
-final class FakeBackend implements ConsoleBackend {
+public final class FakeBackend implements ConsoleBackend {
 
     private final TreeMap<String, NamespaceDetail> namespaces = new TreeMap<>();
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
@@ -35,7 +35,7 @@ final class FakeBackend implements ConsoleBackend {
     private final FakeOverview overview = new FakeOverview(this);
     volatile boolean isLive = true;
     volatile boolean isReady = true;
-    volatile Instant startedAt = Instant.now().minusSeconds(3_725);
+    public volatile Instant startedAt = Instant.now().minusSeconds(3_725);
 
     @Override
     public GatewayView gateway() {
@@ -115,8 +115,19 @@ final class FakeBackend implements ConsoleBackend {
     }
 
     /** A namespace of these nodes, whose leader is the one that says it is. */
-    void found(String name, long term, List<NodeView> nodes, Attention... attention) {
+    public void found(String name, long term, List<NodeView> nodes, Attention... attention) {
         put(name, 1, term, nodes, List.of(attention));
+    }
+
+    /**
+     * Makes changes without notifying the listeners. The console forwards notifications on a timer, so those of a
+     * test's setup could otherwise reach a stream that the test opens later.
+     */
+    void unannounced(Runnable changes) {
+        List<Consumer<String>> muted = List.copyOf(listeners);
+        listeners.clear();
+        changes.run();
+        listeners.addAll(muted);
     }
 
     /** Of the gateway as a whole. */
@@ -125,13 +136,13 @@ final class FakeBackend implements ConsoleBackend {
         listeners.forEach(listener -> listener.accept(GATEWAY));
     }
 
-    void change(String name, UnaryOperator<List<NodeView>> change) {
+    public void change(String name, UnaryOperator<List<NodeView>> change) {
         NamespaceDetail before = namespace(name).orElseThrow();
         NamespaceSummary summary = before.summary();
         put(name, summary.revision() + 1, summary.term(), change.apply(before.nodes()), summary.attention());
     }
 
-    void join(String name, NodeView node) {
+    public void join(String name, NodeView node) {
         change(name, nodes -> {
             List<NodeView> more = new ArrayList<>(nodes);
             more.add(node);
@@ -175,16 +186,16 @@ final class FakeBackend implements ConsoleBackend {
         return (int) nodes.stream().filter(node -> node.state() == state).count();
     }
 
-    static NodeView node(int id) {
+    public static NodeView node(int id) {
         return node(id, NodeState.ACTIVE, Duration.ofMillis(400L * id % 4_900), Map.of("zone", "north"));
     }
 
-    static NodeView leader(int id) {
+    public static NodeView leader(int id) {
         return with(node(id), true, Optional.empty());
     }
 
     /** A node that reported this leader four minutes ago. */
-    static NodeView naming(NodeView node, int leader, long term, boolean isOnRecord, String refusal) {
+    public static NodeView naming(NodeView node, int leader, long term, boolean isOnRecord, String refusal) {
         LeaderClaim claim = new LeaderClaim(leader, term, Instant.now().minusSeconds(250), isOnRecord, refusal);
         return with(node, node.leader(), Optional.of(claim));
     }
@@ -206,7 +217,7 @@ final class FakeBackend implements ConsoleBackend {
                 claim);
     }
 
-    static NodeView node(int id, NodeState state, Duration silence, Map<String, String> metadata) {
+    public static NodeView node(int id, NodeState state, Duration silence, Map<String, String> metadata) {
         return new NodeView(
                 id,
                 "10.0.0." + id,

@@ -16,21 +16,21 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /** An hour in which every node of a {@link FakeBackend} sent a heartbeat every five seconds, more or less. */
-final class FakeOverview implements OverviewBackend {
+public final class FakeOverview implements OverviewBackend {
     private static final int SAMPLES = 360;
 
     private final FakeBackend backend;
     private final Map<String, List<LeaderSpan>> leaders = new ConcurrentHashMap<>();
     volatile Duration certificateLeft = Duration.ofDays(61);
     /** Fewer: the gateway started later. */
-    volatile int samples = SAMPLES;
+    public volatile int samples = SAMPLES;
 
     FakeOverview(FakeBackend backend) {
         this.backend = backend;
     }
 
     /** Leaders one after the other, each as {@code node@term}, the oldest first; 0: none. They share the last hour. */
-    void led(String namespace, String... nodesAtTerms) {
+    public void led(String namespace, String... nodesAtTerms) {
         Instant start = Instant.now().minus(Duration.ofMinutes(59));
         leaders.put(
                 namespace,

@@ -13,8 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /** What a test says has happened, and invented credentials that are always the same. */
-final class FakeReports implements ConsoleReports {
-    final List<GatewayEvent> happened = new CopyOnWriteArrayList<>();
+public final class FakeReports implements ConsoleReports {
+    public final List<GatewayEvent> happened = new CopyOnWriteArrayList<>();
     final List<RefusalCount> refused = new CopyOnWriteArrayList<>();
     final List<CredentialLife> lives = new CopyOnWriteArrayList<>();
     volatile MeshReport mesh = MeshReport.NOTHING;

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** Events and credentials of an ordinary day, for a {@link FakeReports}. */
-final class Happenings {
+public final class Happenings {
     private Happenings() {}
 
-    static void fill(FakeReports reports, String namespace) {
+    public static void fill(FakeReports reports, String namespace) {
         reports.happened.addAll(List.of(
                 change(1, namespace, 3_000, 11, "node 11 registered", "node 11 was told to found the cluster, epoch 1"),
                 change(2, namespace, 2_900, 12, "node 12 registered"),
@@ -87,7 +87,7 @@ final class Happenings {
     }
 
     /** @param claim {@code node/7}; without a namespace: a stranger's */
-    static GatewayEvent refusal(
+    public static GatewayEvent refusal(
             long line, String namespace, int secondsAgo, String claim, String reason, String message) {
         return new GatewayEvent(
                 line,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jwt.JWTClaimsSet;
-import io.rollcall.adminui.oidc.GroupRoles;
 import io.rollcall.adminui.oidc.IssuerClient;
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.adminui.oidc.SignInAttempt;
@@ -49,7 +48,7 @@ class IssuerSignInTest {
     }
 
     private void open(String roles) throws Exception {
-        open(settings(issuer, roles));
+        open(issuer.settings(ServerTrust.OF_THE_JVM, roles));
     }
 
     private void open(OidcSettings settings) throws Exception {
@@ -58,15 +57,6 @@ class IssuerSignInTest {
         fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
         fixture.backend.found("beta", 1, List.of(FakeBackend.leader(6)));
         fixture.backend.found("gamma", 1, List.of(FakeBackend.leader(9)));
-    }
-
-    static OidcSettings settings(SmallIssuer issuer, String roles) {
-        return settings(issuer, ServerTrust.OF_THE_JVM, roles);
-    }
-
-    private static OidcSettings settings(SmallIssuer issuer, ServerTrust trust, String roles) {
-        return new OidcSettings(
-                issuer.address(), trust, SmallIssuer.CLIENT, SmallIssuer.SECRET, "groups", GroupRoles.parse(roles));
     }
 
     @AfterEach
@@ -194,10 +184,10 @@ class IssuerSignInTest {
         issuer.groups = List.of("makers");
         ServerTrust own = ServerTrust.in("ca.pem", Pem.certificates(Files.readAllBytes(fixture.certificates.chain())));
         fixture.close();
-        open(settings(issuer, own, ROLES));
+        open(issuer.settings(own, ROLES));
         assertThat(signIn(fixture.stranger()).statusCode()).isEqualTo(200);
 
-        IssuerClient withoutIt = new IssuerClient(settings(issuer, ROLES));
+        IssuerClient withoutIt = new IssuerClient(issuer.settings(ServerTrust.OF_THE_JVM, ROLES));
         SignInAttempt attempt = SignInAttempt.begin(new SecureRandom(), "/");
         assertThatThrownBy(() -> withoutIt.signInPage(URI.create("https://localhost"), attempt))
                 .isInstanceOf(IOException.class)

@@ -9,8 +9,6 @@ import javax.net.ssl.SSLSocket;
 
 /** Characters to the console over TLS, and what it says until it hangs up: requests that no library sends. */
 record RawBrowser(Certificates certificates, int port) {
-    private static final int PATIENCE_MILLIS = 20_000;
-
     /** @param headers by their names in small letters */
     record Answer(int status, Map<String, String> headers, String body) {}
 
@@ -26,7 +24,7 @@ record RawBrowser(Certificates certificates, int port) {
     Answer send(String text) throws IOException {
         try (SSLSocket socket =
                 (SSLSocket) certificates.tls().getSocketFactory().createSocket("localhost", port)) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(Math.toIntExact(Waiting.TIMEOUT.toMillis()));
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
             socket.getOutputStream().flush();
             return parse(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8));

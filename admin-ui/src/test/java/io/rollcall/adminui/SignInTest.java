@@ -1,7 +1,7 @@
 package io.rollcall.adminui;
 
+import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;

@@ -17,6 +17,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.rollcall.adminui.oidc.GroupRoles;
+import io.rollcall.adminui.oidc.OidcSettings;
+import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,46 +39,55 @@ import javax.net.ssl.SSLContext;
  * An OpenID Connect issuer at which one person is always signed in. It is strict with the console, and a test can have it
  * write other tokens than it should.
  */
-final class SmallIssuer implements AutoCloseable {
-    static final String CLIENT = "rollcall";
-    static final String SECRET = "a secret with : and %";
+public final class SmallIssuer implements AutoCloseable {
+    private static final String CLIENT = "rollcall";
+    private static final String SECRET = "a secret with : and %";
 
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
+    /** All issuers share one key, because generating it takes longer than most tests. */
+    private static final RSAKey KEY = newKey();
+
     private final HttpServer server;
     private final String scheme;
-    private final RSAKey key;
     private final Map<String, Map<String, List<String>>> codes = new ConcurrentHashMap<>();
-    volatile List<String> groups = List.of();
+    public volatile List<String> groups = List.of();
     volatile UnaryOperator<JWTClaimsSet.Builder> claims = UnaryOperator.identity();
-    volatile RSAKey signingKey;
+    volatile RSAKey signingKey = KEY;
 
     /** Over http, on this machine. */
-    SmallIssuer() throws IOException, JOSEException {
+    public SmallIssuer() throws IOException {
         this(HttpServer.create(ANY_PORT, 0), "http");
     }
 
-    private SmallIssuer(HttpServer server, String scheme) throws JOSEException {
+    private SmallIssuer(HttpServer server, String scheme) {
         this.server = server;
         this.scheme = scheme;
-        key = newKey();
-        signingKey = key;
         server.createContext("/.well-known/openid-configuration", exchange -> json(exchange, 200, metadata()));
-        server.createContext("/keys", exchange -> json(exchange, 200, new JWKSet(key).toString()));
+        server.createContext("/keys", exchange -> json(exchange, 200, new JWKSet(KEY).toString()));
         server.createContext("/sign-in", this::signIn);
         server.createContext("/token", this::token);
         server.start();
     }
 
     /** Over https. */
-    static SmallIssuer withTls(SSLContext tls) throws IOException, JOSEException {
+    static SmallIssuer withTls(SSLContext tls) throws IOException {
         HttpsServer server = HttpsServer.create(ANY_PORT, 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         return new SmallIssuer(server, "https");
     }
 
-    static RSAKey newKey() throws JOSEException {
-        return new RSAKeyGenerator(2048).keyID("only").generate();
+    static RSAKey newKey() {
+        try {
+            return new RSAKeyGenerator(2048).keyID("only").generate();
+        } catch (JOSEException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Returns the settings of a console that uses this issuer. */
+    OidcSettings settings(ServerTrust trust, String roles) {
+        return new OidcSettings(address(), trust, CLIENT, SECRET, "groups", GroupRoles.parse(roles));
     }
 
     URI address() {

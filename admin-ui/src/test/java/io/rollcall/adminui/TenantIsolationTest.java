@@ -1,7 +1,7 @@
 package io.rollcall.adminui;
 
+import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
@@ -40,13 +40,15 @@ class TenantIsolationTest extends ConsoleTest {
 
     @BeforeEach
     void twoTenants() throws Exception {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-        fixture.backend.found(
-                OTHER,
-                999,
-                List.of(FakeBackend.node(NODE, NodeState.ACTIVE, Duration.ZERO, Map.of(MARK, MARK))),
-                TROUBLE);
-        fixture.backend.needsAttention(TROUBLE);
+        fixture.backend.unannounced(() -> {
+            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+            fixture.backend.found(
+                    OTHER,
+                    999,
+                    List.of(FakeBackend.node(NODE, NodeState.ACTIVE, Duration.ZERO, Map.of(MARK, MARK))),
+                    TROUBLE);
+            fixture.backend.needsAttention(TROUBLE);
+        });
         Happenings.fill(fixture.backend.reports(), OTHER);
         Actor marked = new Actor(MARK, "");
         fixture.backend.admission().block(marked, new MemberCertificate(OTHER + "/node/777", "777"), MARK);
@@ -101,9 +103,13 @@ class TenantIsolationTest extends ConsoleTest {
             await().until(() -> stream.lines().contains("event: hello"));
             fixture.backend.change(OTHER, nodes -> nodes);
             fixture.backend.change("alpha", nodes -> nodes);
-            await().until(() -> stream.lines().contains("event: changed"));
+            awaitChange(stream);
             return String.join("\n", stream.lines());
         }
+    }
+
+    private static void awaitChange(Browser.Stream stream) {
+        await().until(() -> stream.lines().stream().anyMatch(line -> line.startsWith("data: {\"namespaces\":")));
     }
 
     @Test
@@ -129,7 +135,7 @@ class TenantIsolationTest extends ConsoleTest {
             fixture.backend.change(OTHER, nodes -> nodes);
             fixture.backend.needsAttention();
             fixture.backend.change("alpha", nodes -> nodes);
-            await().until(() -> stream.lines().contains("event: changed"));
+            awaitChange(stream);
             assertThat(stream.lines()).filteredOn("event: changed"::equals).hasSize(1);
             assertThat(stream.lines()).contains("data: {\"namespaces\":[\"alpha\"],\"revision\":" + (mine + 1) + "}");
         }

@@ -265,9 +265,9 @@ class DevCertsTest {
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/key.pem is damaged (holds no private key");
 
-        Files.writeString(
-                key,
-                Pem.of(KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate()));
+        KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+        rsa.initialize(1024); // Only the key type matters, and a short key is generated faster.
+        Files.writeString(key, Pem.of(rsa.generateKeyPair().getPrivate()));
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/key.pem is damaged (holds a key that is not EC)");

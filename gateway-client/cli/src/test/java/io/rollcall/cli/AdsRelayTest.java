@@ -18,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the relay passes on, between a client and a gateway that are bare gRPC. */
-@Timeout(60)
+@Timeout(90)
 class AdsRelayTest implements AdsRelay.Listener {
     /** Held, or its level would be forgotten with it: streams that are cut off are no news here. */
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
@@ -175,19 +174,23 @@ class AdsRelayTest implements AdsRelay.Listener {
     /** Planted bug: the relay asks for the next message whether or not its client has room for it. */
     @Test
     void aClientThatDoesNotRead_holdsUpTheGateway_notTheRelaysMemory() throws Exception {
-        open().request(1);
+        ClientCall<byte[], byte[]> client = open();
+        client.request(1);
         ServerCall<byte[], byte[]> stream = call.get();
+        assertThat(atGateway.take()).startsWith("authorization");
         int most = 1_000;
         byte[] response = new byte[1 << 16];
         int sent = 0;
-        for (int waited = 0; waited < 20 && sent < most; ) {
+        for (int waited = 0; waited < 100 && sent < most; ) {
             if (stream.isReady()) {
                 stream.sendMessage(response);
                 sent++;
                 waited = 0;
             } else {
                 waited++;
-                TimeUnit.MILLISECONDS.sleep(50);
+                // A window update from the relay would travel on the same connection as this request.
+                client.sendMessage("ping".getBytes(UTF_8));
+                assertThat(atGateway.take()).isEqualTo("ping");
             }
         }
         assertThat(sent).isLessThan(most);

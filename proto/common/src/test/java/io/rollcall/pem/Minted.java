@@ -24,13 +24,22 @@ record Minted(X509Certificate certificate, KeyPair keys) {
     private static final Date BEGIN = new Date(0);
     private static final Date END = new Date(4_000_000_000_000L);
 
+    /** RSA keys are short, because the size is irrelevant here and long keys take seconds to generate. */
+    private static KeyPair newKeys(String algorithm) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        if (algorithm.equals("RSA")) {
+            generator.initialize(1024);
+        }
+        return generator.generateKeyPair();
+    }
+
     static Minted selfSigned(String name, String algorithm) throws Exception {
-        KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        KeyPair keys = newKeys(algorithm);
         return new Minted(sign(name, name, keys, keys), keys);
     }
 
     Minted issue(String name, String algorithm) throws Exception {
-        KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        KeyPair keys = newKeys(algorithm);
         String issuer = certificate.getSubjectX500Principal().getName();
         return new Minted(sign(issuer, name, keys, this.keys), keys);
     }

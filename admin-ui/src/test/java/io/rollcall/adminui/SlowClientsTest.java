@@ -1,0 +1,183 @@
+package io.rollcall.adminui;
+
+import static io.rollcall.adminui.Waiting.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.javalin.Javalin;
+import io.rollcall.adminui.https.ClientLimits;
+import io.rollcall.adminui.https.HttpsConnector;
+import io.rollcall.adminui.https.HttpsServer;
+import io.rollcall.adminui.https.PemIdentity;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * No thread of the console's server waits for a client. There are more slow clients than threads, and the clock stands
+ * still, so no deadline can free a thread. SlowStrangersIT measures the same with a whole gateway in real time.
+ */
+class SlowClientsTest {
+    private static final int THREADS = 10;
+    private static final int CLIENTS = THREADS + 2;
+    private static final int MAX_BODY = 1_000;
+    private static final String INCOMPLETE_POST =
+            "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + MAX_BODY + "\r\n";
+
+    // RFC 9113, section 6.
+    private static final int DATA = 0;
+    private static final int HEADERS = 1;
+    private static final int SETTINGS = 4;
+    private static final int END_STREAM = 1;
+    private static final int END_HEADERS = 4;
+    private static final String ZERO_WINDOW = "\0\4\0\0\0\0";
+
+    // RFC 7541, appendix A: the method, then "https", "/" and the authority.
+    private static final String GET = "\u0082\u0087\u0084\1\11localhost";
+    private static final String POST = "\u0083\u0087\u0084\1\11localhost";
+
+    private final TestTicker ticker = new TestTicker();
+    private final AtomicInteger handled = new AtomicInteger();
+    private final List<Socket> sockets = new ArrayList<>();
+    private Certificates certificates;
+    private Javalin server;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        certificates = Certificates.in(directory, "EC");
+        SslContextFactory.Server tls = HttpsConnector.tls(PemIdentity.read(certificates.chain(), certificates.key()));
+        server = Javalin.create(config -> {
+                    HttpsServer.configure(
+                            config, "localhost", 0, tls, MAX_BODY, ClientLimits.standard(), ticker, () -> "");
+                    config.jetty.threadPool = new QueuedThreadPool(THREADS, THREADS);
+                    config.routes.post("/", ctx -> ctx.result(ctx.body()));
+                    config.routes.get("/", ctx -> {
+                        handled.incrementAndGet();
+                        ctx.result("x".repeat(HttpsServer.LONGEST_GATHERED));
+                    });
+                })
+                .start();
+        assertThat(server.jettyServer().server().getThreadPool())
+                .isInstanceOfSatisfying(QueuedThreadPool.class, pool -> assertThat(pool.getMaxThreads())
+                        .isEqualTo(THREADS));
+        // Jetty's idle timeout follows the real clock, and would also free blocked threads.
+        ((ServerConnector) server.jettyServer().server().getConnectors()[0]).setIdleTimeout(0);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        server.stop();
+    }
+
+    @Test
+    void silentSocketsAndIncompleteBodies_blockNoThread() throws IOException {
+        for (int i = 0; i < CLIENTS; i++) {
+            connect();
+            beginPost();
+        }
+        assertAnotherClientIsServed();
+    }
+
+    @Test
+    void streamsThatNeverEnd_blockNoThread() throws IOException {
+        Socket socket = connectHttp2("");
+        for (int stream = 1; stream < 2 * CLIENTS; stream += 2) {
+            sendFrame(socket, HEADERS, END_HEADERS, stream, POST);
+            sendFrame(socket, DATA, 0, stream, "x");
+        }
+        sendFrame(socket, HEADERS, END_HEADERS | END_STREAM, 2 * CLIENTS + 1, GET);
+        await().until(() -> handled.get() == 1);
+        assertAnotherClientIsServed();
+    }
+
+    @Test
+    void responsesThatNobodyReads_blockNoThread() throws IOException {
+        Socket socket = connectHttp2(ZERO_WINDOW);
+        for (int stream = 1; stream < 2 * CLIENTS; stream += 2) {
+            sendFrame(socket, HEADERS, END_HEADERS | END_STREAM, stream, GET);
+        }
+        await().until(() -> handled.get() == CLIENTS);
+        assertAnotherClientIsServed();
+    }
+
+    @Test
+    void aSlowBody_isDisconnectedAtItsDeadline_althoughBytesStillArrive() throws IOException {
+        Socket socket = beginPost();
+        ticker.advance(ClientLimits.standard().body());
+        send(socket, "x");
+        assertAnotherClientIsServed();
+        ticker.advance(Duration.ofSeconds(1));
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+
+    private void assertAnotherClientIsServed() throws IOException {
+        assertThat(new RawBrowser(certificates, server.port())
+                        .request("GET", "/")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    /** Returns when the server has begun to read a body that never arrives in full. */
+    private Socket beginPost() throws IOException {
+        Socket socket = connectTls("http/1.1");
+        send(socket, INCOMPLETE_POST + "Expect: 100-continue\r\n\r\n");
+        String interim = "HTTP/1.1 100 Continue\r\n\r\n";
+        assertThat(socket.getInputStream().readNBytes(interim.length()))
+                .asString(ISO_8859_1)
+                .isEqualTo(interim);
+        send(socket, "x");
+        return socket;
+    }
+
+    private Socket connectHttp2(String settings) throws IOException {
+        Socket socket = connectTls("h2");
+        send(socket, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+        sendFrame(socket, SETTINGS, 0, 0, settings);
+        return socket;
+    }
+
+    private Socket connectTls(String protocol) throws IOException {
+        SSLSocket socket = (SSLSocket)
+                certificates.tls().getSocketFactory().createSocket(connect(), "localhost", server.port(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {protocol});
+        socket.setSSLParameters(parameters);
+        return socket;
+    }
+
+    private Socket connect() throws IOException {
+        Socket socket = new Socket("localhost", server.port());
+        sockets.add(socket);
+        socket.setSoTimeout(Math.toIntExact(Waiting.TIMEOUT.toMillis()));
+        return socket;
+    }
+
+    private static void sendFrame(Socket socket, int type, int flags, int stream, String payload) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(9)
+                .putInt(payload.length() << 8 | type)
+                .put((byte) flags)
+                .putInt(stream);
+        send(socket, new String(header.array(), ISO_8859_1) + payload);
+    }
+
+    private static void send(Socket socket, String bytes) throws IOException {
+        socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
+    }
+}

@@ -1,0 +1,16 @@
+package io.rollcall.client;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/** Awaitility with a timeout that only detects hangs. A busy machine can exceed its default of 10 s. */
+final class Eventually {
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    private Eventually() {}
+
+    static ConditionFactory await() {
+        return Awaitility.await().atMost(TIMEOUT);
+    }
+}

@@ -1,0 +1,227 @@
+package io.rollcall.server.testing;
+
+import io.rollcall.net.HostPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A real etcd (Debian's {@code etcd-server}) with one or more members, on free ports of this machine. Without TLS, unless the
+ * test brings certificates.
+ */
+public final class EtcdProcess implements AutoCloseable {
+    private final List<Member> members;
+    private final List<String> ctlOptions;
+
+    private EtcdProcess(List<Member> members, List<String> ctlOptions) {
+        this.members = members;
+        this.ctlOptions = ctlOptions;
+    }
+
+    /**
+     * Certificates, PEM.
+     *
+     * @param clientCa of those that clients must show
+     */
+    public record Tls(Path certificate, Path key, Path ca, Path clientCa, Path clientCertificate, Path clientKey) {
+        private List<String> ofServer() {
+            return List.of(
+                    "--cert-file=" + certificate,
+                    "--key-file=" + key,
+                    "--trusted-ca-file=" + clientCa,
+                    "--client-cert-auth");
+        }
+
+        private List<String> ofClient() {
+            return List.of("--cacert=" + ca, "--cert=" + clientCertificate, "--key=" + clientKey);
+        }
+    }
+
+    /** One member. The test may kill it, stop it, and start it again with the same files. */
+    public static final class Member {
+        private final List<String> command;
+        private final HostPort clients;
+        private final Path log;
+        private Process process;
+
+        private Member(List<String> command, HostPort clients, Path log) throws IOException {
+            this.command = command;
+            this.clients = clients;
+            this.log = log;
+            this.process = run();
+        }
+
+        private Process run() throws IOException {
+            return new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start();
+        }
+
+        public HostPort address() {
+            return clients;
+        }
+
+        public void kill() throws InterruptedException {
+            process.destroyForcibly().waitFor();
+        }
+
+        public void start() throws IOException {
+            process = run();
+        }
+
+        /** @param name such as {@code STOP} and {@code CONT} */
+        public void signal(String name) throws IOException, InterruptedException {
+            new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                    .inheritIO()
+                    .start()
+                    .waitFor();
+        }
+
+        private boolean isReady() {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(clients.host(), clients.port()), 200);
+                // etcd listens before it has a leader, but reads only afterward. With TLS, it closes the connection.
+                socket.setSoTimeout(1_000);
+                socket.getOutputStream().write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                socket.getInputStream().readAllBytes();
+                return true;
+            } catch (IOException notYet) {
+                return false;
+            }
+        }
+    }
+
+    /** Runs {@code etcdctl} with the first member, as an operator would, and returns what it prints. */
+    public String ctl(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(Tool.ETCDCTL.path(), "--endpoints=" + members.get(0).clients));
+        command.addAll(ctlOptions);
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("ETCDCTL_API", "3");
+        Process process = builder.start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new AssertionError(command + ": " + printed);
+        }
+        return printed;
+    }
+
+    /** @param directory for the members' files, which the caller deletes */
+    public static EtcdProcess start(Path directory, int count, String... options) throws IOException {
+        return start(directory, count, "http", "127.0.0.1", List.of(options), List.of());
+    }
+
+    /** As {@link #start(Path, int, String...)}, for clients at another address of this machine. */
+    public static EtcdProcess startAt(String host, Path directory, int count) throws IOException {
+        return start(directory, count, "http", host, List.of(), List.of());
+    }
+
+    /** As {@link #start(Path, int, String...)}, one member that takes clients with certificates alone. */
+    public static EtcdProcess start(Path directory, Tls tls) throws IOException {
+        return start(directory, 1, "https", "127.0.0.1", tls.ofServer(), tls.ofClient());
+    }
+
+    private static EtcdProcess start(
+            Path directory, int count, String scheme, String host, List<String> options, List<String> ctlOptions)
+            throws IOException {
+        List<Integer> ports = freePorts(2 * count); // at once, or one might be given out twice
+        List<Integer> peers = ports.subList(0, count);
+        List<Integer> clients = ports.subList(count, 2 * count);
+        String all = IntStream.range(0, count)
+                .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + peers.get(i))
+                .collect(Collectors.joining(","));
+        List<Member> members = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            String clientUrl = scheme + "://" + host + ":" + clients.get(i);
+            String peerUrl = "http://127.0.0.1:" + peers.get(i);
+            List<String> command = new ArrayList<>(List.of(
+                    Tool.ETCD.path(),
+                    "--name=m" + i,
+                    "--data-dir=" + directory.resolve("m" + i),
+                    "--listen-client-urls=" + clientUrl,
+                    "--advertise-client-urls=" + clientUrl,
+                    "--listen-peer-urls=" + peerUrl,
+                    "--initial-advertise-peer-urls=" + peerUrl,
+                    "--initial-cluster=" + all,
+                    "--logger=zap",
+                    "--log-level=warn"));
+            command.addAll(options);
+            members.add(new Member(command, new HostPort(host, clients.get(i)), directory.resolve("m" + i + ".log")));
+        }
+        EtcdProcess etcd = new EtcdProcess(members, ctlOptions);
+        etcd.awaitReady();
+        return etcd;
+    }
+
+    private static List<Integer> freePorts(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            }
+            return sockets.stream().map(ServerSocket::getLocalPort).toList();
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Waits until all members serve clients, as after {@link Member#start}. */
+    public void awaitReady() throws IOException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        for (Member member : members) {
+            while (!member.isReady()) {
+                if (System.nanoTime() > end || !member.process.isAlive()) {
+                    close();
+                    throw new IOException("etcd did not start: " + Files.readString(member.log));
+                }
+                pause();
+            }
+        }
+    }
+
+    private static void pause() throws IOException {
+        try {
+            Thread.sleep(20);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    /** Deletes the history up to now, as the documentation says. */
+    public void compact() throws IOException, InterruptedException {
+        String status = ctl("endpoint", "status", "--write-out=json");
+        ctl("compact", status.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
+    }
+
+    public List<Member> members() {
+        return members;
+    }
+
+    public List<HostPort> addresses() {
+        return members.stream().map(Member::address).toList();
+    }
+
+    /** As an option of the gateway. */
+    public String endpoints() {
+        return addresses().stream().map(HostPort::toString).collect(Collectors.joining(","));
+    }
+
+    @Override
+    public void close() {
+        members.forEach(member -> member.process.destroyForcibly().onExit().join());
+    }
+}

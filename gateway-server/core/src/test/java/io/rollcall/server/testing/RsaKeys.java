@@ -1,0 +1,38 @@
+package io.rollcall.server.testing;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.RSAPrivateCrtKeySpec;
+import java.security.spec.RSAPublicKeySpec;
+import org.conscrypt.Conscrypt;
+
+/** Generates RSA keys in native code, because the JDK needs about a second per key in a test's JVM. */
+public final class RsaKeys {
+    private RsaKeys() {}
+
+    /** Returns a new key pair whose modulus has exactly this many bits. */
+    public static KeyPair generate(int bits) {
+        return generate("RSA", bits);
+    }
+
+    /** Returns a new key pair of the JDK's own classes. The algorithm is RSA or RSASSA-PSS. */
+    public static KeyPair generate(String algorithm, int bits) {
+        try {
+            // BoringSSL rounds the size down to a multiple of 128 bits.
+            KeyPairGenerator generator = Conscrypt.isAvailable() && bits % 128 == 0
+                    ? KeyPairGenerator.getInstance("RSA", Conscrypt.newProvider())
+                    : KeyPairGenerator.getInstance("RSA");
+            generator.initialize(bits);
+            RSAPrivateCrtKeySpec key = KeyFactory.getInstance("RSA")
+                    .getKeySpec(generator.generateKeyPair().getPrivate(), RSAPrivateCrtKeySpec.class);
+            KeyFactory factory = KeyFactory.getInstance(algorithm);
+            return new KeyPair(
+                    factory.generatePublic(new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent())),
+                    factory.generatePrivate(key));
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.rollcall.systemtests.api;
+
+import static io.rollcall.systemtests.harness.NodeCalls.node;
+import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.StatusRuntimeException;
+import io.rollcall.systemtests.harness.ConsoleProbes;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a balancer sees of the real gateway: while it is well, while its store fails, and while it drains. */
+class HealthProbesIT {
+    @TempDir
+    private Path dir;
+
+    /** Planted bug: ready whatever the store says. */
+    @Test
+    @Tag("quick")
+    void d3_whileTheStoreFails_itIsLive_butNotReady() throws Exception {
+        StoreFaults faults = new StoreFaults();
+        try (InProcessGateway gateway =
+                        GatewayBuilder.in(dir).wrapStore(faults::wrap).start();
+                MemberChannel one = node(gateway, 1)) {
+            ConsoleProbes probes = new ConsoleProbes(gateway);
+            assertThat(probes.live()).isEqualTo("200 ok");
+            assertThat(probes.ready()).isEqualTo("200 ok");
+
+            faults.setFailing(true);
+            assertThatThrownBy(() -> register(one, 1, 1)).isInstanceOf(StatusRuntimeException.class);
+            assertThat(probes.ready()).isEqualTo("503 not ready");
+            assertThat(probes.live()).isEqualTo("200 ok");
+
+            faults.setFailing(false);
+            await("the gateway to recover").until(() -> probes.ready().equals("200 ok"));
+            assertThat(register(one, 1, 1).getStatus()).isEqualTo("registered");
+        }
+    }
+
+    /** Planted bug: live no longer once it drains. */
+    @Test
+    void whileItDrains_itIsLive_butNotReady() {
+        // The gateway drains for at most five seconds. If a stall outlasts them, the probe cannot connect: try again.
+        String live = await("a probe while the gateway drains")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(this::probeLivenessWhileDraining, Objects::nonNull);
+
+        assertThat(live).isEqualTo("200 ok");
+    }
+
+    private String probeLivenessWhileDraining() throws Exception {
+        try (InProcessGateway gateway = InProcessGateway.start(dir);
+                MemberChannel one = node(gateway, 1)) {
+            ConsoleProbes probes = new ConsoleProbes(gateway);
+            assertThat(probes.ready()).isEqualTo("200 ok");
+            register(one, 1, 1);
+            HeartbeatStream open = new HeartbeatStream(one, 1, 1);
+            assertThat(open.reply().get().getStatus()).isEqualTo("acknowledged");
+
+            CompletableFuture<Void> shutdown = CompletableFuture.runAsync(gateway::close);
+            try {
+                await("the gateway to drain").until(() -> probes.ready().equals("503 not ready"));
+                return probes.live();
+            } finally {
+                open.complete();
+                shutdown.join();
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.rollcall.systemtests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.GatewayJvm;
+import io.rollcall.systemtests.harness.GatewayProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
+
+/** A host of a {@link TestNetwork} with its gateway, which has certificates of its own and keeps its files between starts. */
+final class GatewayHost implements AutoCloseable {
+    private final TestNetwork.Host host;
+    private final DevCerts certs;
+    private final Path dir;
+    private final List<String> arguments;
+    private final List<ChildProcess> started = new ArrayList<>();
+    private GatewayProcess gateway;
+
+    /** Starts this build's gateway. */
+    GatewayHost(TestNetwork.Host host, DevCerts certs, Path dir, List<String> options) throws IOException {
+        this.host = host;
+        this.certs = certs;
+        this.dir = Files.createDirectories(dir);
+        arguments = new ArrayList<>(options);
+        arguments.addAll(List.of(
+                "--config=" + certs.configuration(),
+                "--data-dir=" + dir.resolve("data"),
+                "--host=" + host.address(),
+                "--peer-port=8092"));
+        issue("", CertificateSpec.server("CN=gateway").address(host.address()));
+        issue("peer-", DevCerts.peer(toString()));
+        start(GatewayJvm.CLASS_PATH);
+    }
+
+    private void issue(String use, CertificateSpec spec) throws IOException {
+        Credential issued = certs.serverIssuer().certificate(spec);
+        arguments.add("--" + use + "certificate="
+                + Files.writeString(dir.resolve(use + "cert.pem"), issued.certificatePem()));
+        arguments.add("--" + use + "key=" + Files.writeString(dir.resolve(use + "key.pem"), issued.keyPem()));
+    }
+
+    /** Builds a gateway whose newest format is one higher than this build's, and returns its class path. */
+    static String nextBuild(Path dir) throws IOException {
+        String source = Files.readString(
+                Checkout.path("gateway-server/core/src/main/java/io/rollcall/server/store/etcd/StoredFormat.java"));
+        Path changed = Files.writeString(
+                Files.createDirectories(dir).resolve("StoredFormat.java"),
+                source.replace("int NEWEST = ", "int NEWEST = 1 + "));
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", dir.toString(), changed.toString()))
+                .isZero();
+        return dir + ":" + GatewayJvm.CLASS_PATH;
+    }
+
+    /** Starts a build, and waits until it is ready. */
+    void start(String classPath) {
+        ChildProcess process =
+                new GatewayJvm().wrappedIn(host.exec()).classPath(classPath).run(arguments);
+        started.add(process);
+        gateway = new GatewayProcess(process, certs, dir.resolve("data"));
+    }
+
+    GatewayProcess gateway() {
+        return gateway;
+    }
+
+    TestNetwork.Host host() {
+        return host;
+    }
+
+    boolean hasLogged(String words) {
+        return gateway.log().stream().anyMatch(line -> line.contains(words));
+    }
+
+    @Override
+    public String toString() {
+        return dir.getFileName().toString();
+    }
+
+    /** Ends the gateway, and keeps what all its processes have logged in the build's directory. */
+    @Override
+    public void close() throws IOException {
+        gateway.close();
+        List<String> logged =
+                started.stream().flatMap(process -> process.lines().stream()).toList();
+        Files.write(Path.of("target", this + ".log"), logged);
+        assertThat(logged)
+                .as("defects of %s", this)
+                .filteredOn(line -> line.contains("Incident"))
+                .isEmpty();
+    }
+}

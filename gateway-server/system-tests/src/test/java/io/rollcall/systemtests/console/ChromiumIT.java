@@ -1,0 +1,54 @@
+package io.rollcall.systemtests.console;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.adminui.ConsoleFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives each test Chromium and its own console, whose fake gateway can show any state. */
+@Tag("browser")
+abstract class ChromiumIT {
+    static final boolean ALL = Boolean.getBoolean("rollcall.all");
+
+    @RegisterExtension
+    static final ConsoleBrowser BROWSER = new ConsoleBrowser();
+
+    @TempDir
+    Path directory;
+
+    ConsoleFixture fixture;
+
+    @BeforeEach
+    void start() throws Exception {
+        fixture = new ConsoleFixture(directory, ConsoleFixture.quiet(200));
+    }
+
+    @AfterEach
+    void stop() {
+        fixture.close();
+    }
+
+    /** Returns an empty tab in which the administrator is signed in. */
+    Page signedIn(ColorScheme scheme, int width) throws IOException {
+        Page page = BROWSER.tab(scheme, width);
+        ConsoleBrowser.useSession(page, url(""), fixture.newSession());
+        return page;
+    }
+
+    /** Opens a page as the administrator. */
+    Page open(ColorScheme scheme, int width, String path) throws IOException {
+        Page page = signedIn(scheme, width);
+        page.navigate(url(path));
+        return page;
+    }
+
+    String url(String path) {
+        return "https://localhost:" + fixture.console.port() + path;
+    }
+}

@@ -1,0 +1,176 @@
+package io.rollcall.systemtests.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.rollcall.systemtests.console.PageChecks.check;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.adminui.ConsoleBackend.NodeState;
+import io.rollcall.adminui.ConsoleFixture;
+import io.rollcall.adminui.FakeBackend;
+import io.rollcall.adminui.SmallIssuer;
+import io.rollcall.systemtests.console.PageChecks.Display;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The console in Chromium: what a person sees, without a reload. */
+class LivePagesIT extends ChromiumIT {
+
+    @Test
+    void changes_appearWithoutAReload() throws IOException {
+        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1), FakeBackend.node(2)));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
+        assertThat(page.locator("#live-state")).hasText("Live");
+        page.evaluate("window.sameDocument = true");
+
+        fixture.backend.join("alpha", FakeBackend.node(3));
+        assertThat(page.locator("tr[data-node-id='3']")).isVisible();
+        assertThat(page.getByTestId("revision")).hasText("2");
+        assertThat(page.getByTestId("nav-nodes")).hasText("3 nodes");
+
+        page.locator("#pause").click();
+        assertThat(page.locator("#live-state")).hasText("Paused");
+        fixture.backend.join("alpha", FakeBackend.node(4));
+        fixture.backend.join("alpha", FakeBackend.node(5));
+        assertThat(page.locator("tr[data-node-id='4']")).hasCount(0);
+        page.locator("#pause").click();
+        assertThat(page.locator("tr[data-node-id='5']")).isVisible();
+        assertThat(page.locator("#live-state")).hasText("Live");
+
+        // Focus stays where it was though the row was drawn anew.
+        page.navigate(url("/namespaces"));
+        page.locator("#ns-alpha").focus();
+        fixture.backend.join("alpha", FakeBackend.node(6));
+        assertThat(page.locator("#namespaces-list")).containsText("6 active");
+        assertThat(page.locator("#ns-alpha")).isFocused();
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    @Test
+    void lostConnection_saysSinceWhen_andKeepsTheLastData() throws IOException {
+        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1)));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
+        assertThat(page.locator("#live-state")).hasText("Live");
+        fixture.close();
+        assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d"));
+        assertThat(page.locator("tr[data-node-id='1']")).isVisible();
+        ConsoleBrowser.screenshot(page, "disconnected");
+    }
+
+    @Test
+    void endedSession_leadsToTheSignInPage_andBack() throws IOException {
+        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1)));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
+        assertThat(page.locator("#live-state")).hasText("Live");
+        fixture.pass(Duration.ofMinutes(31));
+        assertThat(page).hasURL(Pattern.compile("/signin\\?next=%2Fnamespaces%2Falpha$"));
+        signIn(page, "admin", fixture.password());
+        assertThat(page).hasURL(url("/namespaces/alpha"));
+    }
+
+    @Test
+    void hostileMetadata_isShownAndNeverRuns() throws IOException {
+        String hostile = "<img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
+        fixture.backend.found(
+                "alpha", 1, List.of(FakeBackend.node(1, NodeState.ACTIVE, Duration.ZERO, Map.of("note", hostile))));
+        Page page = open(ColorScheme.LIGHT, 375, "/namespaces/alpha");
+        assertThat(page.locator("tr[data-node-id='1']")).containsText("<script>window.owned=1</script>");
+        fixture.backend.join("alpha", FakeBackend.node(2));
+        assertThat(page.locator("tr[data-node-id='2']")).isVisible();
+        assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");
+        PageChecks.assertFits(page);
+    }
+
+    @Test
+    void theme_followsTheSystemUntilSwitched_andIsRemembered() throws IOException {
+        Page page = open(ColorScheme.DARK, 1440, "/");
+        assertThat(page.locator("body")).hasCSS("background-color", "rgb(10, 13, 20)");
+        page.getByTestId("user").click();
+        page.locator("#theme").click();
+        assertThat(page.locator("#theme")).hasText("Theme: light");
+        assertThat(page.locator("body")).hasCSS("background-color", "rgb(245, 246, 249)");
+        page.reload();
+        assertThat(page.locator("body")).hasCSS("background-color", "rgb(245, 246, 249)");
+    }
+
+    static List<Display> accountDisplays() {
+        return Display.ALL.subList(ALL ? 0 : 1, 2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("accountDisplays")
+    void accounts_areMadeAndUsed_byPeople(Display display) throws IOException {
+        foundTwoNamespaces();
+        String user = "a.person-with-a-long-name@department.example";
+        Page page = open(display.scheme(), display.width(), "/accounts");
+        page.getByLabel("User name").fill(user);
+        page.getByLabel("Role").selectOption("operator");
+        page.getByLabel("Namespaces, with spaces between").fill("orders-raft");
+        click(page, "Add account");
+        String oneTime = page.getByTestId("secret").textContent();
+        check(page, "account-added-" + display);
+        page.navigate(url("/tokens"));
+        page.getByLabel("Name, such as the program's").fill("backup-job");
+        page.getByLabel("Where").selectOption("all");
+        click(page, "Create token");
+        assertThat(page.getByTestId("secret")).isVisible();
+        check(page, "token-added-" + display);
+
+        page.context().clearCookies();
+        page.navigate(url("/namespaces/orders-raft"));
+        signIn(page, user, oneTime);
+        assertThat(page.getByRole(AriaRole.HEADING)).hasText("Choose a password");
+        check(page, "password-" + display);
+        page.locator("#new_password").fill("a password of one's own");
+        page.locator("#new_password_again").fill("a password of one's own");
+        click(page, "Set password");
+        assertThat(page).hasURL(url("/namespaces/orders-raft"));
+        assertThat(page.getByTestId("nav-namespaces")).hasText("1");
+        page.navigate(url("/account"));
+        check(page, "account-of-operator-" + display);
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    /** A browser sends no strict cookie after a redirect from another site: only a real one shows that it works. */
+    @Test
+    void issuer_signsPeopleIn_acrossSites() throws Exception {
+        fixture.close();
+        try (SmallIssuer issuer = new SmallIssuer()) {
+            issuer.groups = List.of("makers");
+            fixture = ConsoleFixture.withIssuer(directory, issuer, "makers=operator:orders-raft");
+            foundTwoNamespaces();
+            Page page = BROWSER.tab(ColorScheme.DARK, 375);
+            page.navigate(url("/namespaces/orders-raft"));
+            check(page, "signin-issuer-375");
+            page.getByText("Single sign-on").click();
+            assertThat(page).hasURL(url("/namespaces/orders-raft"));
+            assertThat(page.getByTestId("user")).hasText("issuer/anna");
+            assertThat(page.getByTestId("nav-namespaces")).hasText("1");
+            assertThat(BROWSER.errors()).isEmpty();
+        }
+    }
+
+    private void foundTwoNamespaces() {
+        fixture.backend.found("orders-raft", 41, SampleNodes.nodes(1, 5, 0));
+        fixture.backend.found("vision-train", 68, SampleNodes.mixed(11, 7));
+    }
+
+    private static void signIn(Page page, String user, String password) {
+        page.getByLabel("User name").fill(user);
+        page.getByLabel("Password").fill(password);
+        click(page, "Sign in");
+    }
+
+    private static void click(Page page, String button) {
+        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(button))
+                .click();
+    }
+}

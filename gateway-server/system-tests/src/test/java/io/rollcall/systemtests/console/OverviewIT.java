@@ -1,0 +1,87 @@
+package io.rollcall.systemtests.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.rollcall.systemtests.console.SampleNodes.nodes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The overview and the list of namespaces in Chromium: the map and the keyboard. */
+class OverviewIT extends ChromiumIT {
+    @Test
+    void theMap_followsAChangeAmongTenThousandNodes_andLeadsToWhatIsClicked() throws IOException {
+        fixture.backend.found("alpha", 3, nodes(1, 9_990, 0));
+        fixture.backend.found("beta", 3, nodes(11, 10, 0));
+        Page page = open(ColorScheme.LIGHT, 1440, "/");
+        Locator beta = page.locator("#fleet li[data-namespace=beta]");
+        assertThat(beta).containsText("10 active; with a leader");
+        page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement = true");
+
+        fixture.backend.change("beta", nodes -> nodes(11, 10, 1));
+        assertThat(beta).containsText("9 active, 1 failed");
+        assertThat(page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement"))
+                .isEqualTo(true);
+
+        // The cells are as wide as the sprites; the second one is node 12.
+        beta.locator("canvas").hover(new Locator.HoverOptions().setPosition(10, 3));
+        assertThat(page.getByTestId("fleet-at")).hasText("node 12 of beta: active");
+        beta.locator("canvas").click(new Locator.ClickOptions().setPosition(10, 3));
+        assertThat(page).hasURL(Pattern.compile("/namespaces/beta.*"));
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    @Test
+    void everythingCanBeReachedByKeys() throws IOException {
+        fixture.backend.found("alpha", 3, nodes(1, 3, 0));
+        fixture.backend.found("beta", 3, nodes(1, 3, 0));
+        Page page = open(ColorScheme.DARK, 1440, "/");
+        assertThat(page.locator("#live-state")).hasText("Live");
+        page.keyboard().press("?");
+        assertThat(page.locator("#help")).isVisible();
+        ConsoleBrowser.screenshot(page, "help");
+        page.keyboard().press("Escape");
+        assertThat(page.locator("#help")).isHidden();
+        page.keyboard().press("p");
+        assertThat(page.locator("#live-state")).hasText("Paused");
+
+        page.keyboard().press("g");
+        page.keyboard().press("n");
+        assertThat(page).hasURL(url("/namespaces"));
+        assertThat(page.locator("#live-state")).hasText("Live");
+        page.keyboard().press("j");
+        assertThat(page.locator("#ns-alpha")).isFocused();
+        page.keyboard().press("j");
+        page.keyboard().press("j");
+        assertThat(page.locator("#ns-beta")).isFocused();
+        page.keyboard().press("k");
+        page.keyboard().press("Enter");
+        assertThat(page).hasURL(url("/namespaces/alpha"));
+
+        page.keyboard().press("/");
+        page.keyboard().type("bet/p?");
+        assertThat(page.locator("#search")).hasValue("bet/p?");
+        page.locator("#search").fill("beta");
+        page.keyboard().press("Enter");
+        assertThat(page).hasURL(url("/namespaces/beta"));
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    @Test
+    void anEmptyGateway_becomesAFullOne_withoutAReload() throws IOException {
+        Page page = open(ColorScheme.LIGHT, 1440, "/");
+        assertThat(page.getByTestId("empty")).containsText("The next step");
+        fixture.backend.found("alpha", 3, nodes(1, 3, 0));
+        assertThat(page.locator("#fleet li[data-namespace=alpha] canvas")).isVisible();
+        assertThat(page.getByTestId("empty")).hasCount(0);
+
+        fixture.backend.found("<img src=x onerror=window.owned=1>", 3, nodes(1, 3, 0));
+        assertThat(page.locator("#fleet li")).hasCount(2);
+        assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+}

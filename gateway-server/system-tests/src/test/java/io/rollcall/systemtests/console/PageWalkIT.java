@@ -1,0 +1,197 @@
+package io.rollcall.systemtests.console;
+
+import static io.rollcall.systemtests.console.SampleNodes.nodes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
+import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.FakeBackend;
+import io.rollcall.adminui.Happenings;
+import io.rollcall.systemtests.console.PageChecks.Display;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks every page for accessibility, overflow and script errors. The default run shows each page once, and varies
+ * the theme and the width from page to page. With {@code --all}, each page is shown in every combination.
+ */
+class PageWalkIT extends ChromiumIT {
+    /** 961 px is the narrowest window that has the sidebar. */
+    private static final List<Integer> OTHER_WIDTHS = ALL ? List.of(2560, 961, 768, 320) : List.of(961, 320);
+
+    private static final String MISSING = "/nothing";
+    private static final List<String> PAGES = List.of(
+            "/",
+            "/namespaces",
+            "/namespaces/vision-train",
+            "/namespaces/vision-train/nodes/11",
+            "/namespaces/vision-train/nodes/17/remove",
+            "/namespaces/vision-train/reset",
+            "/namespaces/vision-train/quotas",
+            "/namespaces/vision-train/quotas/quota-nodes/change",
+            "/namespaces/vision-train/quotas/quota-nodes/restore",
+            "/certificates/block?member=vision-train/node/11&serial=1f2e",
+            "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
+            "/events",
+            "/events/5",
+            "/security",
+            "/gateways",
+            "/connect?namespace=vision-train&node=17",
+            "/account",
+            "/accounts",
+            "/accounts/admin",
+            "/tokens",
+            MISSING);
+
+    /** These routes redirect, accept only forms or return no HTML. LivePagesIT checks the page at /password. */
+    private static final Set<String> OTHER_ROUTES = Set.of(
+            "/accounts/{user}/access",
+            "/accounts/{user}/password",
+            "/accounts/{user}/remove",
+            "/assets/{version}/{name}",
+            "/livez",
+            "/metrics",
+            "/password",
+            "/readyz",
+            "/search",
+            "/signout",
+            "/tokens/{token}/remove");
+
+    private final List<String> visited = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private Page page;
+
+    @BeforeEach
+    void openTab() throws IOException {
+        page = signedIn(ColorScheme.LIGHT, 1440);
+    }
+
+    @Test
+    void everyPage_isAccessible_andFitsTheWindow() throws Exception {
+        foundUsualNamespaces();
+        foundVisionTrain();
+        PAGES.forEach(path -> visit("", path));
+        page.context().clearCookies();
+        visit("", "/signin");
+
+        assertNoProblems();
+        assertThat(fixture.console.paths())
+                .filteredOn(route -> route.matches("/(?!api/)[^*]*") && !OTHER_ROUTES.contains(route))
+                .allSatisfy(route -> assertThat(visited)
+                        .as("a visit to %s", route)
+                        .anyMatch(path -> path.matches(route.replaceAll("\\{\\w+}", "[^/]+") + "(\\?.*)?")));
+    }
+
+    @Test
+    @Tag("long")
+    void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
+        visit("empty-", "/", "/namespaces");
+        fixture.backend.found("alpha", 1, nodes(1, 1, 0));
+        visit("one-node-", "/", "/namespaces");
+
+        foundUsualNamespaces();
+        foundVisionTrain();
+        fixture.backend.found("nobody", 0, List.of());
+        fixture.backend.found(
+                "troubled",
+                68,
+                SampleNodes.mixed(15, 3),
+                issue(Severity.PROBLEM, "The namespace has no leader", "Term 68 stays on record", "Check the logs"),
+                issue(Severity.WARNING, "Node 17 failed", "It is left out of lists", "Restart it, or remove it"));
+        visit("", "/namespaces/nobody", "/namespaces/orders-raft", "/namespaces/troubled");
+        visit("", "/namespaces/vision-train/nodes/17");
+
+        fixture.backend.startedAt = Instant.now().minusSeconds(1_500);
+        fixture.backend.overview().samples = 150;
+        visit("restarted-", "/namespaces/vision-train", "/namespaces/vision-train/nodes/11", "/security");
+
+        for (int i = 0; i < 1_000; i++) {
+            String name = i % 50 == 0 ? String.format("%s-%05d", "long-name".repeat(6) + "abc", i) : "team-" + i;
+            fixture.backend.found(name, 3, nodes(1, 10, 0));
+        }
+        visit("10000-nodes-", "/", "/namespaces");
+        fixture.backend.found("large", 68, SampleNodes.mixed(1, 10_000));
+        visit("10000-nodes-", "/namespaces/large");
+        assertNoProblems();
+    }
+
+    /** @param state the prefix of the screenshots' names */
+    private void visit(String state, String... paths) {
+        for (String path : paths) {
+            String name =
+                    state + (path.equals("/") ? "overview" : path.substring(1).replaceAll("\\W+", "-"));
+            for (Display display : ALL ? Display.ALL : List.of(Display.rotating(visited.size()))) {
+                display.applyTo(page);
+                assertThat(page.navigate(url(path)).status()).as(path).isEqualTo(path.equals(MISSING) ? 404 : 200);
+                problems.addAll(PageChecks.problems(page, name + "-" + display));
+            }
+            problems.addAll(PageChecks.overflows(page, name, OTHER_WIDTHS));
+            visited.add(path);
+        }
+    }
+
+    private void assertNoProblems() {
+        assertThat(problems).isEmpty();
+        assertThat(BROWSER.errors())
+                .filteredOn(error -> !(visited.contains(MISSING) && error.contains("404")))
+                .isEmpty();
+    }
+
+    /** Nodes 11 to 17 after some elections: 14 leads, 12 agrees, 13 was refused, 15 led before. */
+    private void foundVisionTrain() throws Exception {
+        String name = "vision-train";
+        fixture.backend.found(name, 68, SampleNodes.mixed(11, 7));
+        fixture.backend.overview().led(name, "11@64", "0@64", "15@66", "11@67", "14@68");
+        fixture.backend.change(name, nodes -> nodes.stream()
+                .map(node -> switch (node.id()) {
+                    case 12, 14 -> FakeBackend.naming(node, 14, 68, true, "");
+                    case 13 -> FakeBackend.naming(node, 11, 67, false, "term: 67 (expected: > 68, led by node 14)");
+                    case 15 -> FakeBackend.naming(node, 15, 66, false, "");
+                    default -> node;
+                })
+                .toList());
+        Happenings.fill(fixture.backend.reports(), name);
+        Actor ana = new Actor("ana", "10.4.7.2");
+        fixture.backend
+                .admission()
+                .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "stolen with a disk");
+        fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "a pilot");
+    }
+
+    private void foundUsualNamespaces() {
+        fixture.backend.found("orders-raft", 41, nodes(1, 5, 0));
+        fixture.backend.overview().led("orders-raft", "3@40", "1@41");
+        fixture.backend.found(
+                "render-farm",
+                59,
+                nodes(1, 120, 4),
+                issue(Severity.WARNING, "4 nodes failed", "they are no longer listed to other nodes", "restart them"));
+        fixture.backend.overview().led("render-farm", "11@54", "15@55", "19@56", "0@56", "10@57", "14@58", "1@59");
+        fixture.backend.found(
+                "sandbox-ana",
+                68,
+                nodes(1, 24, 0).subList(1, 24),
+                issue(
+                        Severity.PROBLEM,
+                        "no leader since term 68",
+                        "nodes that ask are told that no leader is known",
+                        "look at the members' logs"));
+        fixture.backend.overview().led("sandbox-ana", "3@66", "7@67", "1@68", "0@68");
+        fixture.backend.found("telemetry", 75, nodes(1, 52, 0));
+        fixture.backend.overview().led("telemetry", "1@75");
+    }
+
+    private static Attention issue(Severity severity, String what, String consequence, String remedy) {
+        return new Attention(severity, what, Instant.now().minusSeconds(190), consequence, remedy);
+    }
+}

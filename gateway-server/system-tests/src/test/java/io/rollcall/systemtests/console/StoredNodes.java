@@ -1,0 +1,65 @@
+package io.rollcall.systemtests.console;
+
+import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.store.SqliteStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Nodes that are registered before the gateway starts, written through the store port: thousands of them would take too
+ * long over the network. A quarter of them, those whose id is a multiple of four, is in {@value #NORTH}.
+ */
+final class StoredNodes {
+    static final String NORTH = "zone=north";
+
+    private StoredNodes() {}
+
+    /** Registers the nodes 1 to n of each namespace, as {@code counts} says. */
+    static void write(Path dataDir, Map<String, Integer> counts) throws IOException {
+        Files.createDirectories(dataDir);
+        try (RegistryStore store = SqliteStore.open(dataDir, new SecureRandom())) {
+            for (Map.Entry<String, Integer> count : counts.entrySet()) {
+                store.commit(List.of(registered(new NamespaceName(count.getKey()), count.getValue())));
+            }
+        }
+    }
+
+    private static NamespaceChanges registered(NamespaceName namespace, int nodes) {
+        Instant now = Instant.now();
+        NamespaceState state = NamespaceState.empty(now);
+        List<LogEntry> entries = new ArrayList<>();
+        for (int id = 1; id <= nodes; id++) {
+            Change change = new Change.NodeChanged(node(id, now), Optional.empty());
+            state = change.applyTo(state);
+            entries.add(new LogEntry(change, state.bootstrap().epoch()));
+        }
+        return new NamespaceChanges(namespace, entries, state);
+    }
+
+    private static Node node(int id, Instant now) {
+        Map<String, String> metadata =
+                Map.of("zone", id % 4 == 0 ? "north" : "south", "version", "1.4.2", "rack", "r" + id % 40);
+        NodeDetails details =
+                new NodeDetails("10.1." + id / 256 + "." + id % 256, 5000, List.of("raft", "gossip"), metadata);
+        Session session = new Session(NodeId.of(id), new Incarnation(id, false));
+        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id);
+    }
+}

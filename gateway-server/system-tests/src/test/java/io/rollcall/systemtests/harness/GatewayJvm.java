@@ -1,0 +1,84 @@
+package io.rollcall.systemtests.harness;
+
+import io.rollcall.server.Main;
+import io.rollcall.server.testing.Checkout;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The command line of a JVM that runs the packaged gateway or one of its tools. By default, it runs as shipped. */
+public final class GatewayJvm {
+    /** The gateway's jars, without the optional xDS server. */
+    public static final String CLASS_PATH = Checkout.classPath("gateway-server/core", "rollcall-gateway-server");
+
+    private final Map<String, String> environment = new HashMap<>();
+    private List<String> wrapper = List.of();
+    private @Nullable List<String> options;
+    private String classPath = CLASS_PATH;
+    private Class<?> main = Main.class;
+
+    /** Returns the JVM options with which {@code scripts/run} starts a gateway. */
+    public static List<String> shippedOptions() {
+        List<String> shipped = new ArrayList<>(SharedClasses.options());
+        shipped.add("@" + Checkout.path("gateway-server/core/jvm.options"));
+        return shipped;
+    }
+
+    /** Starts the JVM through another command, such as {@code nohup}. */
+    public GatewayJvm wrappedIn(List<String> command) {
+        wrapper = command;
+        return this;
+    }
+
+    /** Replaces the {@link #shippedOptions}. */
+    public GatewayJvm options(List<String> jvmOptions) {
+        options = jvmOptions;
+        return this;
+    }
+
+    public GatewayJvm environment(Map<String, String> variables) {
+        environment.putAll(variables);
+        return this;
+    }
+
+    public GatewayJvm classPath(String path) {
+        classPath = path;
+        return this;
+    }
+
+    /** Runs another main class: a tool of the gateway, or a test's gateway that injects a fault. */
+    public GatewayJvm main(Class<?> mainClass) {
+        main = mainClass;
+        return this;
+    }
+
+    /** Starts the JVM with exactly these arguments, and does not wait. */
+    public ChildProcess run(List<String> arguments) {
+        return ChildProcess.java(
+                wrapper,
+                options == null ? shippedOptions() : options,
+                fullClassPath(),
+                main.getName(),
+                arguments,
+                environment);
+    }
+
+    /** Test classes come last, and only for a main class of the tests, so that the class archive still matches. */
+    private String fullClassPath() {
+        boolean isPackaged = location(main).equals(location(Main.class));
+        return isPackaged ? classPath : classPath + ":" + location(main) + ":" + location(Checkout.class);
+    }
+
+    private static Path location(Class<?> type) {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

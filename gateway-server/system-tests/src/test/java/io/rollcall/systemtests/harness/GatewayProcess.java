@@ -1,0 +1,58 @@
+package io.rollcall.systemtests.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.devcerts.DevCerts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The packaged gateway in a process of its own, for tests in which the process matters. */
+public final class GatewayProcess extends RunningGateway {
+    private final ChildProcess process;
+
+    /** Waits until a process that was just started is ready, and kills it if it never is. */
+    public GatewayProcess(ChildProcess process, DevCerts certs, Path dataDir) {
+        super(awaitReady(process), certs, dataDir);
+        this.process = process;
+    }
+
+    private static String awaitReady(ChildProcess process) {
+        try {
+            return process.awaitLine("Gateway ready:");
+        } catch (RuntimeException | Error e) {
+            process.close();
+            throw e;
+        }
+    }
+
+    /** Short for {@code GatewayBuilder.in(dir).options(options).startProcess()}. */
+    public static GatewayProcess start(Path dir, String... options) throws IOException {
+        return GatewayBuilder.in(dir).options(options).startProcess();
+    }
+
+    public ChildProcess process() {
+        return process;
+    }
+
+    @Override
+    public List<String> log() {
+        return List.copyOf(process.lines());
+    }
+
+    @Override
+    public void hangUp() throws IOException, InterruptedException {
+        process.hangUp();
+    }
+
+    @Override
+    public void shutDown() throws IOException, InterruptedException {
+        assertThat(process.terminate()).as("the exit code after SIGTERM").isZero();
+    }
+
+    /** Kills the process with SIGKILL, and waits until it has exited. */
+    @Override
+    public void close() {
+        process.close();
+    }
+}

@@ -1,0 +1,82 @@
+package io.rollcall.systemtests.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.Tool;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A real HAProxy with the configuration of docs/balancer.md. {@code scripts/test} fetches Debian's. */
+public final class HaProxy implements AutoCloseable {
+    private static final Path DOCUMENT = Checkout.path("gateway-server/docs/balancer.md");
+    private static final Pattern CONFIGURATION =
+            Pattern.compile("^```haproxy\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
+
+    private final int port = freePort();
+    private final ChildProcess process;
+
+    /** @param source the address from which it connects to the gateways */
+    public HaProxy(Path dir, List<RunningGateway> gateways, String source) throws IOException {
+        Path file = Files.writeString(dir.resolve("haproxy.cfg"), configuration(gateways, source));
+        process = ChildProcess.command(
+                List.of(Tool.HAPROXY.path(), "-db", "-f", file.toString()), Map.of("LD_LIBRARY_PATH", libraries()));
+    }
+
+    /** Where nodes connect. */
+    public String target() {
+        return "localhost:" + port;
+    }
+
+    /** The document's, with the addresses and files of a test. */
+    private String configuration(List<RunningGateway> gateways, String source) throws IOException {
+        Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));
+        assertThat(documented.find()).isTrue();
+        String servers = gateways.stream()
+                .map(gateway -> "    server gateway-%d ipv4@%s port %d source %s verifyhost localhost\n"
+                        .formatted(
+                                gateways.indexOf(gateway) + 1,
+                                gateway.target(),
+                                URI.create(gateway.console()).getPort(),
+                                source))
+                .collect(Collectors.joining());
+        return documented
+                .group(1)
+                .replace("bind :8090", "bind 127.0.0.1:" + port)
+                .replaceFirst("(?m)(^ +server .*\n)+", servers)
+                .replace(
+                        "gateway/ca.pem",
+                        gateways.get(0).certs().dir().resolve("gateway/ca.pem").toString());
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static String libraries() throws IOException {
+        try (Stream<Path> places =
+                Files.exists(Tool.UNPACKED) ? Files.walk(Tool.UNPACKED.resolve("usr"), 3) : Stream.of()) {
+            return places.map(place -> place.toAbsolutePath().toString())
+                    .filter(place -> place.endsWith("-linux-gnu"))
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}

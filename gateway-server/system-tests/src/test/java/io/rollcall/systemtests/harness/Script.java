@@ -1,0 +1,37 @@
+package io.rollcall.systemtests.harness;
+
+import io.rollcall.server.testing.Checkout;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Runs a script of this checkout. The script does not build, because that would replace the jars under test. */
+public final class Script {
+    private Script() {}
+
+    /** @param output standard output and standard error, each line with its line feed */
+    public record Result(int exit, String output) {}
+
+    /** Runs {@code scripts/NAME} and waits until it has exited. */
+    public static Result run(String name, Object... arguments) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of(Checkout.path("scripts/" + name).toString()));
+        for (Object argument : arguments) {
+            command.add(argument.toString());
+        }
+        try (ChildProcess script = ChildProcess.command(command, Map.of("ROLLCALL_SKIP_BUILD", "true"))) {
+            int exit = script.exitCode();
+            return new Result(exit, String.join("\n", script.lines()) + "\n");
+        }
+    }
+
+    /** Runs {@code scripts/NAME}, fails unless its exit code is 0, and returns its output. */
+    public static String output(String name, Object... arguments) throws IOException, InterruptedException {
+        Result result = run(name, arguments);
+        if (result.exit() != 0) {
+            throw new AssertionError(name + " exited with " + result.exit() + ":\n" + result.output());
+        }
+        return result.output();
+    }
+}

@@ -1,0 +1,86 @@
+package io.rollcall.systemtests.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.HaProxy;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Nodes behind a real HAProxy with the configuration of docs/balancer.md. {@code scripts/test} fetches Debian's.
+ *
+ * <p>Planted bug: the balancer's address in the audit log.
+ */
+class BalancerIT {
+
+    /** From where HAProxy connects to the gateway, while nodes are at 127.0.0.1. */
+    private static final String BALANCER = "127.0.0.2";
+
+    /** A header of version 2, as it comes before a health check. */
+    private static final String LOCAL = "0d0a0d0a000d0a515549540a20000000";
+
+    @TempDir
+    private static Path dir;
+
+    private static InProcessGateway gateway;
+
+    @BeforeAll
+    static void start() throws IOException {
+        gateway = InProcessGateway.start(dir, "--proxy-protocol-from", "10.0.0.0/8, " + BALANCER);
+    }
+
+    @AfterAll
+    static void stop() {
+        gateway.close();
+    }
+
+    @Test
+    void aNodeBehindHaProxy_isServed_andTheAuditLogNamesItsOwnAddress() throws Exception {
+        try (HaProxy haproxy = new HaProxy(dir, List.of(gateway), BALANCER);
+                MemberChannel node = NodeCalls.nodeBy(haproxy.target(), gateway, 1);
+                MemberChannel direct = NodeCalls.node(gateway, 2)) {
+            await().ignoreExceptions().until(() -> NodeCalls.listed(node).isEmpty());
+            assertThat(NodeCalls.register(node, 1, 11).getStatus()).isEqualTo("registered");
+            assertThat(NodeCalls.listed(direct)).as("without a header").containsExactly(1);
+            assertThat(new AuditLines(gateway.dataDir())
+                            .await(
+                                    "connection",
+                                    line -> line.path("caller").asText().endsWith("/node/1"))
+                            .path("from")
+                            .asText())
+                    .startsWith("127.0.0.1:");
+        }
+    }
+
+    @Test
+    void aHeaderFromElsewhere_isRefused_andTheLogSaysWhy() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            socket.getOutputStream().write(HexFormat.of().parseHex(LOCAL));
+            assertThat(socket.getInputStream().readAllBytes()).doesNotContain(0x16); // no TLS record but an alert
+        }
+        gateway.awaitLogged("but a PROXY header (see proxy-protocol-from)");
+    }
+
+    @Test
+    void aBalancerWithoutHeader_isRefused_andTheLogSaysWhy() throws Exception {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), gateway.port(), InetAddress.getByName(BALANCER), 0)) {
+            socket.getOutputStream().write(new byte[600]); // as long as a client's first message
+            assertThat(socket.getInputStream().read()).isNegative();
+        }
+        gateway.awaitLogged("proxy_header from " + BALANCER);
+    }
+}

@@ -1,0 +1,25 @@
+package io.rollcall.systemtests.interop;
+
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Enables gRPC's log for each test, and restores its level afterward. The CLI turns that log off for the whole JVM. */
+final class GrpcLogLevel implements BeforeEachCallback, AfterEachCallback {
+    private static final Logger GRPC = Logger.getLogger("io.grpc");
+
+    private Level before;
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        before = GRPC.getLevel();
+        GRPC.setLevel(Level.INFO);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        GRPC.setLevel(before);
+    }
+}

@@ -1,0 +1,208 @@
+package io.rollcall.systemtests.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.Tool;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.RemoveNodeRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A real Prometheus with the configuration of docs/prometheus.md, and nodes whose metrics it scrapes. {@code scripts/test}
+ * fetches Debian's.
+ */
+class PrometheusIT {
+    private static final Path DOCUMENT = Checkout.path("gateway-server/docs/prometheus.md");
+    private static final Pattern CONFIGURATION =
+            Pattern.compile("^```yaml\n(scrape_configs:.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
+    private static final Map<String, String> ALL_ARE_UP = Map.of("1", "1", "2", "1", "3", "1");
+
+    /** Nobody beats. */
+    private static final List<String> OPTIONS = List.of("--node-timeout", "1d", "--suspect-after", "1d", "--sd-port");
+
+    @TempDir
+    private Path dir;
+
+    private final AtomicInteger scrapes = new AtomicInteger();
+    private final HttpClient http = HttpClient.newHttpClient();
+    /** By node, from 1. */
+    private final Map<Integer, HttpServer> metrics = new TreeMap<>();
+
+    private int port;
+
+    @BeforeEach
+    void serveMetrics() throws IOException {
+        for (int node = 1; node <= ALL_ARE_UP.size(); node++) {
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            metrics.put(node, server);
+            server.createContext("/metrics", request -> {
+                byte[] text = ("demo_scrapes " + scrapes.incrementAndGet() + "\n").getBytes(StandardCharsets.US_ASCII);
+                request.sendResponseHeaders(200, text.length);
+                request.getResponseBody().write(text);
+                request.close();
+            });
+            server.start();
+        }
+    }
+
+    @AfterEach
+    void stopMetrics() {
+        metrics.values().forEach(server -> server.stop(0));
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private InProcessGateway gateway(int discoveryPort) throws IOException {
+        String[] options = OPTIONS.toArray(new String[OPTIONS.size() + 1]);
+        options[OPTIONS.size()] = Integer.toString(discoveryPort);
+        return InProcessGateway.start(dir, options);
+    }
+
+    private void join(InProcessGateway gateway, int node, long incarnation) throws Exception {
+        try (MemberChannel channel = NodeCalls.node(gateway, node)) {
+            var unused = NodeCalls.stub(channel)
+                    .registerNode(RegisterNodeRequest.newBuilder()
+                            .setNodeId(node)
+                            .setIpAddress("127.0.0.1")
+                            .setPort(5000)
+                            .putMetadata(
+                                    "port.metrics",
+                                    Integer.toString(
+                                            metrics.get(node).getAddress().getPort()))
+                            .setIncarnation(incarnation)
+                            .build());
+        }
+    }
+
+    private void leave(InProcessGateway gateway, int node) throws Exception {
+        try (MemberChannel channel = NodeCalls.node(gateway, node)) {
+            var unused = NodeCalls.stub(channel)
+                    .removeNode(RemoveNodeRequest.newBuilder()
+                            .setNodeId(node)
+                            .setIncarnation(node)
+                            .build());
+        }
+    }
+
+    /** The documented configuration with the credentials of an operator, at another address and in more of a hurry. */
+    private ChildProcess prometheus(InProcessGateway gateway) throws IOException {
+        Path own = Files.createDirectories(dir.resolve("prometheus"));
+        Path credentials = Files.createDirectories(own.resolve("rollcall"));
+        Path operator = gateway.certs().namespace("alpha").operatorDirectory();
+        for (String file : List.of("cert.pem", "key.pem", "token.jwt")) {
+            Files.copy(operator.resolve(file), credentials.resolve(file));
+        }
+        Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), credentials.resolve("ca.pem"));
+        Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));
+        assertThat(documented.find()).isTrue();
+        String configuration = documented.group(1);
+        assertThat(configuration).contains("https://gateway.example:8444/", "refresh_interval: 30s");
+        Files.writeString(
+                own.resolve("prometheus.yml"),
+                "global:\n  scrape_interval: 1s\n"
+                        + configuration
+                                .replace("https://gateway.example:8444", gateway.discovery())
+                                .replace("refresh_interval: 30s", "refresh_interval: 1s"));
+        port = freePort();
+        return ChildProcess.command(
+                List.of(
+                        Tool.PROMETHEUS.path(),
+                        "--config.file=" + own.resolve("prometheus.yml"),
+                        "--storage.tsdb.path=" + own.resolve("data"),
+                        "--web.listen-address=127.0.0.1:" + port),
+                Map.of());
+    }
+
+    private JsonNode query(String expression, Instant time) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query?time=" + time + "&query="
+                + URLEncoder.encode(expression, StandardCharsets.UTF_8));
+        HttpResponse<String> answer =
+                http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(answer.body()).at("/data/result");
+    }
+
+    /** The nodes that Prometheus scrapes, each with 1 if that succeeds. */
+    private Map<String, String> up() throws IOException, InterruptedException {
+        Map<String, String> up = new TreeMap<>();
+        for (JsonNode series : query("up{namespace=\"alpha\"}", Instant.now())) {
+            up.put(series.at("/metric/node").asText(), series.at("/value/1").asText());
+        }
+        return up;
+    }
+
+    private void awaitUp(Map<String, String> nodes) {
+        await("Prometheus scrapes " + nodes)
+                .pollInterval(Duration.ofMillis(250))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> assertThat(up()).isEqualTo(nodes));
+    }
+
+    @Test
+    void theDocumentedConfiguration_followsNodes_andKeepsThemWhileTheGatewayIsAway() throws Exception {
+        int discoveryPort = freePort();
+        try (InProcessGateway gateway = gateway(discoveryPort)) {
+            join(gateway, 1, 1);
+            join(gateway, 2, 2);
+            try (ChildProcess prometheus = prometheus(gateway)) {
+                awaitUp(Map.of("1", "1", "2", "1"));
+                join(gateway, 3, 3);
+                leave(gateway, 1);
+                awaitUp(Map.of("2", "1", "3", "1"));
+
+                Instant away = Instant.now();
+                gateway.close();
+                int before = scrapes.get();
+                await().until(() -> scrapes.get() > before + 4);
+                try (InProcessGateway again = gateway(discoveryPort)) {
+                    join(again, 1, 11);
+                    awaitUp(ALL_ARE_UP);
+                }
+                Instant now = Instant.now();
+                long seconds = Duration.between(away, now).toSeconds();
+                JsonNode fewest =
+                        query("min_over_time((count(up{namespace=\"alpha\"}) or vector(0))[" + seconds + "s:1s])", now);
+                assertThat(fewest.at("/0/value/1").asInt())
+                        .as("targets meanwhile")
+                        .isEqualTo(2);
+                assertThat(prometheus.isAlive()).isTrue();
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.rollcall.systemtests.interop;
+
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeSession;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.RunningGateway;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** A node with a gRPC service of its own, gRPC's health service, that tells who calls it. */
+final class ServingNode implements ServerInterceptor, AutoCloseable {
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final int id;
+    private final Path credentials;
+    private final Consumer<Call> calls;
+    private final Server server;
+    private GatewayClient client;
+    private NodeSession session;
+
+    /** @param service the name in the client's target: {@code raft} for {@code xds:///raft} */
+    record Call(String userAgent, String service, int node) {}
+
+    ServingNode(int id, Path credentials, Consumer<Call> calls) throws IOException {
+        this.id = id;
+        this.credentials = credentials;
+        this.calls = calls;
+        this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new HealthStatusManager().getHealthService())
+                .intercept(this)
+                .build()
+                .start();
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        calls.accept(new Call(headers.get(USER_AGENT), call.getAuthority(), id));
+        return next.startCall(call, headers);
+    }
+
+    int port() {
+        return server.getPort();
+    }
+
+    /** Registers at the address that its service has. */
+    ServingNode join(String gateway) {
+        return join(gateway, NodeDescription.of("127.0.0.1", port()));
+    }
+
+    ServingNode join(String gateway, NodeDescription as) {
+        client = GatewayClient.builder()
+                .target(gateway)
+                .credentials(NodeCredentials.fromDirectory(credentials))
+                .build();
+        session = client.register(as.capabilities("raft"));
+        return this;
+    }
+
+    void lead(long term) {
+        session.reportLeader(id, OptionalLong.of(term));
+    }
+
+    /** Sends a heartbeat now. */
+    void beat(RunningGateway gateway) throws IOException, InterruptedException {
+        try (MemberChannel channel = NodeCalls.node(gateway, id)) {
+            var unused = NodeCalls.beat(channel, id, session.registration().incarnation());
+        }
+    }
+
+    /** Leaves the cluster; its service goes on. */
+    void leave() {
+        client.close();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        server.shutdownNow();
+    }
+}

@@ -1,0 +1,171 @@
+package io.rollcall.systemtests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks when {@code scripts/lib.sh} builds and what it prints, in a checkout of its own with a fake Maven. */
+class BuildScriptIT {
+    /** Like the real one, it writes escape codes unless it runs in batch mode and is told not to reset the colors. */
+    private static final String MAVEN = """
+            case "$1 $MAVEN_OPTS" in -B*-Djansi.noreset=true*) ;; *) printf '\\033[0m' ;; esac
+            for module in gateway-server/core gateway-server/xds certs-dev gateway-client/cli \\
+                gateway-client/examples/demo; do
+              mkdir -p $module/target/lib
+            done
+            """;
+
+    @TempDir
+    private Path root;
+
+    @BeforeEach
+    void createCheckout() throws IOException {
+        for (String file : List.of(
+                "pom.xml",
+                ".mvn/jvm.config",
+                "thing/pom.xml",
+                "thing/src/main/java/Thing.java",
+                "thing/src/main/resources/thing.txt",
+                "thing/src/test/java/ThingTest.java",
+                "README.md")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.createFile(root.resolve(file));
+        }
+        Files.createDirectories(root.resolve("scripts"));
+        Files.copy(Checkout.path("scripts/lib.sh"), root.resolve("scripts/lib.sh"));
+        FakeProgram.write(root.resolve("bin/mvn"), MAVEN);
+    }
+
+    private ChildProcess startBuild(String skip) throws IOException {
+        return ChildProcess.command(
+                List.of("bash", "-c", "set -euo pipefail; source \"$1\"; build", "run", root + "/scripts/lib.sh"),
+                Map.of(
+                        "PATH",
+                        root.resolve("bin") + ":" + System.getenv("PATH"),
+                        "JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "MAVEN_OPTS",
+                        "",
+                        "ROLLCALL_SKIP_BUILD",
+                        skip));
+    }
+
+    private List<String> build() throws Exception {
+        try (ChildProcess build = startBuild("")) {
+            assertThat(build.exitCode()).as(build.lines().toString()).isZero();
+            return build.lines();
+        }
+    }
+
+    /** Builds, and then backdates all files, so that a change is newer whatever the file system's resolution is. */
+    private void buildLongAgo() throws Exception {
+        build();
+        FileTime longAgo = FileTime.from(Instant.now().minusSeconds(3600));
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.toList()) {
+                Files.setLastModifiedTime(file, longAgo);
+            }
+        }
+    }
+
+    private Path log() {
+        return root.resolve("target/build.log");
+    }
+
+    private String announcement() {
+        return "==> building Rollcall (log: " + log() + ")";
+    }
+
+    @Test
+    void theFirstBuild_isAnnouncedWithoutEscapeCodes_andIsNotRepeated() throws Exception {
+        assertThat(build()).startsWith(announcement()).noneMatch(line -> line.contains("\033"));
+        assertThat(log()).content().doesNotContain("\033");
+
+        assertThat(build()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pom.xml", "thing/pom.xml", ".mvn/jvm.config", "thing/src/main/java/Thing.java"})
+    void aChangedSource_causesABuild(String file) throws Exception {
+        buildLongAgo();
+        Files.writeString(root.resolve(file), "changed");
+
+        assertThat(build()).startsWith(announcement());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"thing/src/main/java/Thing.java", "thing/src/main/resources", "certs-dev/target"})
+    void aDeletedSourceOrProgram_causesABuild(String path) throws Exception {
+        buildLongAgo();
+        Files.move(root.resolve(path), root.resolve("target/deleted"));
+
+        assertThat(build()).startsWith(announcement());
+    }
+
+    @Test
+    void changedTestsAndDocuments_causeNoBuild() throws Exception {
+        buildLongAgo();
+        Files.writeString(root.resolve("thing/src/test/java/ThingTest.java"), "changed");
+        Files.writeString(root.resolve("README.md"), "changed");
+
+        assertThat(build()).isEmpty();
+    }
+
+    @Test
+    void withSkipBuild_nothingIsBuilt() throws Exception {
+        try (ChildProcess build = startBuild("true")) {
+            assertThat(build.exitCode()).isZero();
+        }
+        assertThat(log()).doesNotExist();
+    }
+
+    @Test
+    void aFailedBuild_printsItsErrorsAndTheLog_andLeavesNoStamp() throws Exception {
+        buildLongAgo();
+        Path stamp = root.resolve("target/built");
+        assertThat(stamp).exists();
+        Files.writeString(root.resolve("pom.xml"), "changed");
+        FakeProgram.write(root.resolve("bin/mvn"), "echo '[INFO] noise'; echo '[ERROR] cannot find symbol'; exit 1");
+
+        try (ChildProcess build = startBuild("")) {
+            assertThat(build.exitCode()).isEqualTo(1);
+            assertThat(build.lines())
+                    .contains("[ERROR] cannot find symbol", "run: the build failed. The full log is " + log())
+                    .doesNotContain("[INFO] noise");
+        }
+        assertThat(stamp).doesNotExist();
+    }
+
+    @Test
+    void aLongBuild_showsItsProgress() throws Exception {
+        FakeProgram.write(root.resolve("bin/sleep"), "exec /bin/sleep 0.05");
+        FakeProgram.write(root.resolve("bin/mvn"), """
+                echo '[INFO] Downloaded from central: one.jar'
+                echo '[INFO] Downloaded from central: two.jar'
+                echo '[INFO] Building Rollcall gateway 1.0    [3/9]'
+                while [ -e pom.xml ] && [ ! -e finish ]; do sleep 1; done
+                """);
+
+        try (ChildProcess build = startBuild("")) {
+            await("a line of progress").until(() -> build.lines().stream()
+                    .anyMatch(line -> line.matches(" +\\d+ s: module 3/9, 2 files downloaded")));
+            Files.createFile(root.resolve("finish"));
+            assertThat(build.exitCode()).isZero();
+        }
+    }
+}

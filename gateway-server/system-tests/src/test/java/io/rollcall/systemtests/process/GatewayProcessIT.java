@@ -1,0 +1,72 @@
+package io.rollcall.systemtests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayJvm;
+import io.rollcall.systemtests.harness.GatewayProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The process itself: how it starts, what it says when it cannot, how it ends. */
+class GatewayProcessIT {
+
+    /** Each start once left a megabyte, SQLite's native library: a gateway that kept failing would have filled the disk. */
+    @Test
+    void itKeepsNoTemporaryFile_andExitsWithZeroOnSigterm(@TempDir Path dir) throws Exception {
+        Path temporary = Files.createDirectory(dir.resolve("tmp"));
+        List<String> options = GatewayJvm.shippedOptions();
+        options.add("-Djava.io.tmpdir=" + temporary);
+        try (GatewayProcess gateway = GatewayBuilder.in(dir).startProcess(new GatewayJvm().options(options))) {
+            gateway.awaitReadiness(200);
+            assertThat(temporary).isEmptyDirectory();
+            assertThat(gateway.process().terminate()).isZero();
+        }
+    }
+
+    @Test
+    void whatIsWrongWithAConfiguration_isToldInOneList_withTheNearestNames(@TempDir Path dir) throws Exception {
+        Path file = dir.resolve("gateway.yaml");
+        Files.writeString(file, """
+                prot: 8090
+                node-timeout: soon
+                namespaces:
+                  Alpha:
+                    trust-bundel: ca.pem
+                """);
+        try (ChildProcess process = new GatewayJvm().run(List.of("--config", file.toString()))) {
+            assertThat(process.exitCode()).isEqualTo(2);
+            assertThat(String.join("\n", process.lines()))
+                    .contains("prot: unknown key; did you mean 'port'?")
+                    .contains("node-timeout: 'soon' (expected a duration such as 4s, 5m or 30d)")
+                    .contains("namespaces.Alpha.trust-bundel: unknown key; did you mean 'trust-bundle'?")
+                    .contains("namespaces.Alpha.jwks: missing")
+                    .contains("trust-domain: missing")
+                    .doesNotContain("Exception");
+        }
+    }
+
+    @Test
+    void anUnknownOption_isAnError_withTheNearestName() throws Exception {
+        try (ChildProcess process = new GatewayJvm().run(List.of("--nod-timeout", "5s"))) {
+            assertThat(process.exitCode()).isEqualTo(2);
+            assertThat(String.join("\n", process.lines())).contains("did you mean '--node-timeout'?");
+        }
+    }
+
+    @Test
+    void aDevelopmentCa_isRefused_unlessToldThatThisIsDevelopment(@TempDir Path dir) throws Exception {
+        DevCerts certs = DevCerts.in(dir.resolve("certs"));
+        certs.issue(NodeRange.parse("alpha:1-1"));
+        Path file = certs.configuration();
+        Files.writeString(file, Files.readString(file).replace("dev: true", "dev: false"));
+
+        assertThat(FailedStart.message(GatewayBuilder.in(dir).certs(certs))).contains("development", "ca.pem");
+    }
+}
