@@ -58,7 +58,7 @@ public final class Program {
         if (told instanceof FileSystemException) {
             return told.getClass().getSimpleName() + ": " + message; // the message is often only the file's name
         }
-        if (message != null && (told instanceof IOException || told.getClass() == IllegalArgumentException.class)) {
+        if (message != null && (told instanceof IOException || isOwnRefusal(told))) {
             return message;
         }
         if (told instanceof OutOfMemoryError) {
@@ -69,6 +69,13 @@ public final class Program {
                 + (root == told ? "" : ", caused by " + root)
                 + place(root)
                 + "; this is a defect of the program or its installation, please report it");
+    }
+
+    /** A library's subclass, such as NumberFormatException, means that a check is missing. Ours carry a message for users. */
+    private static boolean isOwnRefusal(Throwable thrown) {
+        Class<?> type = thrown.getClass();
+        return thrown instanceof IllegalArgumentException
+                && (type == IllegalArgumentException.class || type.getName().startsWith("io.rollcall."));
     }
 
     private static Throwable root(Throwable thrown) {

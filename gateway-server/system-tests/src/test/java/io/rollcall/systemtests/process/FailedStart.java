@@ -15,6 +15,7 @@ final class FailedStart {
         Throwable failure = catchThrowable(() -> gateway.start().close());
         assertThat(failure).as("the failure of the start").isNotNull();
         String message = Program.sentence(failure);
+        assertThat(message).as("a refusal, not the report of a defect").doesNotStartWith("unexpected ");
         return message;
     }
 }
