@@ -469,6 +469,20 @@
           <groupId>gg.jte</groupId>
           <artifactId>jte-maven-plugin</artifactId>
           <version>${jte.version}</version>
+          <dependencies>
+            <dependency>
+              <groupId>gg.jte</groupId>
+              <artifactId>jte-kotlin</artifactId>
+              <version>${jte.version}</version>
+              <exclusions>
+                <!-- No template is written in Kotlin, and its compiler is a download of 55 MB. -->
+                <exclusion>
+                  <groupId>org.jetbrains.kotlin</groupId>
+                  <artifactId>*</artifactId>
+                </exclusion>
+              </exclusions>
+            </dependency>
+          </dependencies>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -15,6 +15,8 @@ cd "$ROOT" || exit 1
 export CALLER_DIR ROOT
 
 GATEWAY=gateway-server/core
+# The modules that the scripts run.
+PROGRAMS=$GATEWAY,gateway-server/xds,certs-dev,gateway-client/cli,gateway-client/examples/demo
 # Servers are unpacked here, because installing them would start a service.
 TOOLS=$ROOT/target/tools
 # Options for a JVM that runs briefly. The last two keep JDK 24 and later from warning about netty and protobuf.
@@ -140,7 +142,7 @@ STAMP=$ROOT/target/built
 is_built() {
   local module
   [[ -e $STAMP ]] || return 1
-  for module in "$GATEWAY" gateway-server/xds certs-dev gateway-client/cli gateway-client/examples/demo; do
+  for module in ${PROGRAMS//,/ }; do
     [[ -d $module/target/lib ]] || return 1
   done
   [[ -z $(find . \( -name target -o -name .git -o -name node_modules -o -path '*/src/test' \) -prune -o \
@@ -163,7 +165,7 @@ stamped_build() {
 
 # Builds the programs unless they are up to date, without test libraries, formatter or static analysis.
 build() {
-  [[ ${ROLLCALL_SKIP_BUILD:-} ]] || is_built || build_with_progress -Dmaven.test.skip -DskipChecks
+  [[ ${ROLLCALL_SKIP_BUILD:-} ]] || is_built || build_with_progress -pl "$PROGRAMS" -am
 }
 
 # build_with_progress MAVEN_OPTION...: concurrent builds wait for each other, where flock exists.
@@ -179,7 +181,7 @@ build_with_progress() {
     progress=$!
     trap 'kill "$progress" 2>/dev/null || true' EXIT
     trap 'exit 130' INT TERM
-    stamped_build unchecked -T 2 "$@" >"$log" 2>&1 9<&- && exit
+    stamped_build unchecked -T 2 -Dmaven.test.skip -DskipChecks "$@" >"$log" 2>&1 9<&- && exit
     grep -E '^\[(ERROR|FATAL)\]' "$log" | head -n 20 >&2
     die "the build failed. The full log is $log"
   ) 9<pom.xml || exit 1
