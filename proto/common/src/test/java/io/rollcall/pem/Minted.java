@@ -27,9 +27,8 @@ record Minted(X509Certificate certificate, KeyPair keys) {
     /** RSA keys are short, because the size is irrelevant here and long keys take seconds to generate. */
     private static KeyPair newKeys(String algorithm) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-        if (algorithm.equals("RSA")) {
-            generator.initialize(1024);
-        }
+        // The default curve differs between JDKs: P-256 on 17, and P-384 on 25.
+        generator.initialize(algorithm.equals("RSA") ? 1024 : 256);
         return generator.generateKeyPair();
     }
 
