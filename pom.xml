@@ -403,7 +403,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.0</version>
           <configuration>
             <systemPropertyVariables>
               <!-- Rules go by names of packages: ArchUnit need not read what stands in other jars, which takes seconds. -->
