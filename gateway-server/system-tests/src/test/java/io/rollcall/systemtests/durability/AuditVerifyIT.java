@@ -184,10 +184,12 @@ class AuditVerifyIT {
         assertThat(AuditVerification.of(copy).fault())
                 .as("a shorter log fits by itself")
                 .isEmpty();
+        Script.Result result = script(audit.directory(), "--head=" + head());
+        assertThat(result.exit()).isEqualTo(1);
         assertFound(
                 last.getFileName() + ":end",
                 "the log ends with line " + (whole - 1) + ", but there was a line " + whole,
-                AuditVerification.of(copy, head()).fault());
+                result.output());
         Files.delete(last);
         assertFound(
                 "",

@@ -9,6 +9,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -20,6 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogCapture implements AutoCloseable {
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    private static final java.util.logging.Logger JAVA_ROOT = java.util.logging.Logger.getLogger("");
     private static final InheritableThreadLocal<LogCapture> OWNER = new InheritableThreadLocal<>();
 
     private final Encoder<ILoggingEvent> encoder =
@@ -28,10 +32,26 @@ final class LogCapture implements AutoCloseable {
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            if (isOfThisGateway(event)) {
+            if (!event.getLoggerName().startsWith("io.rollcall.client.") && isOfThisGateway()) {
                 add(new String(encoder.encode(event), StandardCharsets.UTF_8));
             }
         }
+    };
+
+    /** gRPC logs through java.util.logging, which the program prints too. */
+    private final Handler grpcHandler = new Handler() {
+        @Override
+        public void publish(LogRecord record) {
+            if (isOfGrpcServer(record) && isOfThisGateway()) {
+                add(new SimpleFormatter().format(record));
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     };
 
     interface Action<T> {
@@ -42,6 +62,7 @@ final class LogCapture implements AutoCloseable {
         appender.setContext(ROOT.getLoggerContext());
         appender.start();
         ROOT.addAppender(appender);
+        JAVA_ROOT.addHandler(grpcHandler);
     }
 
     /** Runs the action so that its log, and that of the threads which it creates, belongs to this gateway. */
@@ -54,12 +75,15 @@ final class LogCapture implements AutoCloseable {
         }
     }
 
-    private boolean isOfThisGateway(ILoggingEvent event) {
-        if (event.getLoggerName().startsWith("io.rollcall.client.")) {
-            return false;
-        }
+    /** The tests' own channels log here too, for example when one is collected before it was closed. */
+    private static boolean isOfGrpcServer(LogRecord record) {
+        return !String.valueOf(record.getLoggerName()).matches(".*(Client|Channel).*");
+    }
+
+    /** Both logging libraries deliver an event on the thread that logs it. */
+    private boolean isOfThisGateway() {
         LogCapture owner = OWNER.get();
-        boolean isSharedThread = event.getThreadName().startsWith("grpc-");
+        boolean isSharedThread = Thread.currentThread().getName().startsWith("grpc-");
         return owner == this || owner == null || isSharedThread;
     }
 
@@ -74,5 +98,6 @@ final class LogCapture implements AutoCloseable {
     @Override
     public void close() {
         ROOT.detachAppender(appender);
+        JAVA_ROOT.removeHandler(grpcHandler);
     }
 }

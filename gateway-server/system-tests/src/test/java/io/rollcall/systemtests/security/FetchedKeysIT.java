@@ -270,7 +270,6 @@ class FetchedKeysIT {
         }
 
         keys.serve(keySet(first));
-        gateway.hangUp();
         await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain(KEYS_ALARM));
         assertThat(console.page("/")).doesNotContain("its token keys cannot be fetched");
     }
@@ -308,7 +307,6 @@ class FetchedKeysIT {
         }
 
         keys.serve(keySet(first));
-        gateway.hangUp();
         await().until(() -> refusal(files.alpha.node(3)).isEmpty());
         // The keys are in force a moment before the alarm is cleared.
         await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain(KEYS_ALARM));

@@ -13,14 +13,18 @@ import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.ServedMethods;
 import io.rollcall.systemtests.harness.ServedMethods.Served;
 import io.rollcall.systemtests.harness.TargetsClient;
 import io.rollcall.systemtests.harness.TlsClient;
 import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
+import io.rollcall.v1.GetStatsRequest;
+import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
@@ -157,6 +161,21 @@ abstract class IsolationChecks {
                         request.getDescriptorForType().findFieldByName("type_url"),
                         "type.googleapis.com/envoy.config.cluster.v3.Cluster")
                 .build();
+    }
+
+    /** A count or a term contains none of the {@link #SECRETS}, so it needs its own check. */
+    @Test
+    void i1_statisticsAndTerms_countOnlyTheCallersNamespace() throws Exception {
+        try (MemberChannel operator = channel(beta.operator())) {
+            var stub = NodeCalls.stub(operator);
+            int live = NodeCalls.listed(operator).size();
+            GetStatsResponse stats = stub.getStats(GetStatsRequest.getDefaultInstance());
+
+            assertThat(stats.getActiveNodes()).isEqualTo(live);
+            assertThat(stats.getTotalNodes()).isEqualTo(live + stats.getFailedNodes());
+            assertThat(stub.getLeader(GetLeaderRequest.getDefaultInstance()).getTerm())
+                    .isNotEqualTo(66);
+        }
     }
 
     /** Of the same ids, with the right credentials of the wrong tenant. */
