@@ -42,22 +42,23 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
 
-    <!-- Most test code runs only a few times, so the optimizing compiler and G1 cost more CPU than they save. -->
+    <!-- Test JVMs run without the optimizing JIT compiler and use the serial garbage collector instead of G1. Most
+         test code runs only a few times, so the defaults would cost more CPU time than they save. -->
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.tuning>
-    <!-- The JVM options that a module's tests need. -->
+    <!-- Additional JVM options for tests. A module overrides this property if its tests need any. -->
     <test.jvm.flags/>
     <!-- The number of JVMs that run a module's test classes in parallel. -->
     <test.jvms>1</test.jvms>
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
-    <!-- Tests tagged "long" run only when this is overridden, as scripts/test does for its long forms. -->
+    <!-- Tests tagged "long" are skipped by default. scripts/test overrides this property when asked to run them. -->
     <excludedGroups>long</excludedGroups>
-    <!-- JaCoCo sets this under the coverage profile. -->
+    <!-- The JVM option that loads the JaCoCo agent. It is empty unless the coverage profile is active. -->
     <coverage.agent/>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- netty and grpc first: the first BOM that names an artifact wins. -->
+      <!-- Import Netty and gRPC first, because the first BOM that lists an artifact sets its version. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -170,7 +171,7 @@
         <version>1.0.1</version>
       </dependency>
       <dependency>
-        <!-- The version that grpc-core brings. -->
+        <!-- Pin Gson to the version that grpc-core depends on. -->
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>2.14.0</version>
@@ -291,7 +292,8 @@
         <version>2.0.10</version>
       </dependency>
 
-      <!-- Javalin and Jetty need these. Without a pin, Lincheck, a test library, would choose the shipped versions. -->
+      <!-- Javalin and Jetty need Kotlin and ASM at run time, and so does the test library Lincheck. Pin the versions,
+           so that a test dependency does not determine which versions are shipped. -->
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
@@ -383,13 +385,14 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-exports,-requires-automatic</arg>
-              <!-- A JVM spins a class for each shape of a concatenation, most of them while it starts. -->
+              <!-- Compile string concatenation to StringBuilder calls. By default, the JVM generates code for each
+                   form of concatenation at run time, which slows startup. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
           <executions>
             <execution>
-              <!-- Tests: the language's own warnings, without the null analysis. -->
+              <!-- Compile tests with javac's warnings only, without Error Prone and NullAway. -->
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.self="override">
@@ -406,7 +409,8 @@
           <version>3.6.0</version>
           <configuration>
             <systemPropertyVariables>
-              <!-- Rules go by names of packages: ArchUnit need not read what stands in other jars, which takes seconds. -->
+              <!-- Keep ArchUnit from loading classes from other jars. That is slow, and our architecture rules need
+                   only the package names of those classes. -->
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             </systemPropertyVariables>
             <forkCount>${test.jvms}</forkCount>
@@ -424,7 +428,7 @@
           <configuration>
             <archive>
               <manifest>
-                <!-- The programs read their version from the manifest. -->
+                <!-- Write the version into the jar's manifest, from which Rollcall's programs read it. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
             </archive>
@@ -435,7 +439,7 @@
           <version>3.8.1</version>
           <executions>
             <execution>
-              <!-- A module that is a program declares this plugin, and gets its libraries in target/lib. -->
+              <!-- Executable modules declare this plugin to copy their runtime libraries into target/lib. -->
               <id>lib</id>
               <phase>package</phase>
               <goals>
@@ -475,7 +479,7 @@
               <artifactId>jte-kotlin</artifactId>
               <version>${jte.version}</version>
               <exclusions>
-                <!-- No template is written in Kotlin, and its compiler is a download of 55 MB. -->
+                <!-- Exclude the Kotlin compiler, a download of 55 MB, because no template is written in Kotlin. -->
                 <exclusion>
                   <groupId>org.jetbrains.kotlin</groupId>
                   <artifactId>*</artifactId>
@@ -490,7 +494,8 @@
 
   <profiles>
     <profile>
-      <!-- With -Dmaven.test.skip, Maven would still download the test libraries if they were not in a profile. -->
+      <!-- The test libraries are declared in a profile so that a build with -Dmaven.test.skip does not download
+           them. Maven downloads ordinary test dependencies even when it skips the tests. -->
       <id>tests</id>
       <activation>
         <property>
@@ -521,7 +526,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Formatting, static analysis and dependency rules. -DskipChecks turns them off. -->
+      <!-- Runs the format check, static analysis and the dependency rules. -DskipChecks disables this profile. -->
       <id>checks</id>
       <activation>
         <property>
@@ -573,7 +578,7 @@
                     </requireMavenVersion>
                     <requirePluginVersions/>
                     <bannedDependencies>
-                      <message>The development CA never reaches a product's classpath, nor does the shaded netty.</message>
+                      <message>Do not ship the development CA or shaded Netty, and use only the pinned Netty and gRPC versions.</message>
                       <excludes>
                         <exclude>io.rollcall:rollcall-certs-dev:*:*:compile</exclude>
                         <exclude>io.rollcall:rollcall-certs-dev:*:*:runtime</exclude>

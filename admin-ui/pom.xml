@@ -90,14 +90,14 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The browser tests in system-tests use the same fixtures. -->
+            <!-- Package the test classes as a jar, so that the browser tests in system-tests can use the fixtures. -->
             <id>fixtures</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
             <configuration>
               <excludes>
-                <!-- It would replace the gateway's log configuration in those tests. -->
+                <!-- In the system tests, this file would override the gateway's own logging configuration. -->
                 <exclude>logback-test.xml</exclude>
               </excludes>
             </configuration>

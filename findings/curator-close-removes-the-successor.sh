@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# org.apache.curator:curator-x-discovery 5.9.0: a node's new process registers under the id of the old one, which then ends
-# in order, as in a rolling update.
+# This script tests ServiceDiscovery.close in org.apache.curator:curator-x-discovery 5.9.0. It simulates a rolling
+# update: a node's new process registers under the same id as the old process, which then shuts down gracefully.
 #
-# Guess: a session removes its own entry only, as ephemeral nodes go with the session that made them; the new one stays.
-# Seen: the new process replaces the entry, and the old one deletes whatever stands under its id when it closes. The service
-# is gone while the new process lives, which is not told, and registers again only after its connection was lost.
-# Way out: use a new id at each start, or end the old process's session without closing its discovery.
+# Expected: when the old process closes, it removes only its own entry, as with ZooKeeper's ephemeral nodes.
+# Observed: the new process replaces the old entry. When the old process closes, it deletes the entry by id, and so
+# removes the new entry. The service disappears although the new process is running. The new process is not notified,
+# and registers again only after it loses its ZooKeeper connection.
+# Workaround: use a new id at each start, or close the old process's session without closing its ServiceDiscovery.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 maven_jars org.apache.curator:curator-x-discovery:5.9.0 org.apache.curator:curator-test:5.9.0 org.slf4j:slf4j-nop:1.7.36
 
@@ -31,19 +32,19 @@ public class Seen {
             CuratorFramework oldSession = session();
             ServiceDiscovery<Void> old = register(oldSession, 8081);
             ServiceDiscovery<Void> successor = register(session(), 8082);
-            System.out.println("both run: " + ports(successor));
+            System.out.println("both running: " + ports(successor));
             if (inOrder) {
                 old.close();
             }
             oldSession.close();
-            System.out.println("old one " + (inOrder ? "closed" : "ended by its session alone") + ": " + ports(successor));
+            System.out.println("old process " + (inOrder ? "closed" : "closed only its session") + ": " + ports(successor));
             successor.close();
         }
         server.close();
         System.exit(0);
     }
 
-    /** A session that has told its listeners that it is connected: a discovery would register anew at that word. */
+    /** Returns a session that has already connected. A later CONNECTED event would make Curator register again. */
     private static CuratorFramework session() throws InterruptedException {
         CuratorFramework session = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
         CountDownLatch connected = new CountDownLatch(1);
@@ -68,8 +69,8 @@ public class Seen {
 }
 END
 expect "$(java -cp 'lib/*' Seen.java)" <<'END'
-both run: [8082]
-old one closed: []
-both run: [8082]
-old one ended by its session alone: [8082]
+both running: [8082]
+old process closed: []
+both running: [8082]
+old process closed only its session: [8082]
 END

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# org.apache.curator:curator-x-discovery 5.9.0: an instance is registered with enabled(false), so that nobody calls it yet.
+# This script tests ServiceInstanceBuilder.enabled(false) in org.apache.curator:curator-x-discovery 5.9.0. It registers
+# a service instance as disabled, which should keep clients from calling that instance.
 #
-# Guess: a ServiceProvider passes it over, as it is documented to, and queryForInstance tells that it is disabled.
-# Seen: the default serializer writes entries in a form that is older than "enabled", and what lacks the field is read as
-# enabled. The provider hands the instance out, and an update that disables a running instance does nothing either.
-# Way out: register through a discovery that is built with serializer(new JsonInstanceSerializer<>(type, false)).
+# Expected: a ServiceProvider skips the instance, as documented, and queryForInstance reports it as disabled.
+# Observed: the default serializer writes an old format that has no "enabled" field, and an entry without the field is
+# read as enabled. The provider returns the instance. An update that disables a running instance has no effect either.
+# Workaround: register through a ServiceDiscovery built with serializer(new JsonInstanceSerializer<>(type, false)).
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 maven_jars org.apache.curator:curator-x-discovery:5.9.0 org.apache.curator:curator-test:5.9.0 org.slf4j:slf4j-nop:1.7.36
 
@@ -30,7 +31,7 @@ public class Seen {
                         CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100))) {
             client.start();
             tell("by default", client, ServiceDiscoveryBuilder.builder(Void.class).basePath("/default"));
-            tell("new form", client, ServiceDiscoveryBuilder.builder(Void.class)
+            tell("new format", client, ServiceDiscoveryBuilder.builder(Void.class)
                     .basePath("/new")
                     .serializer(new JsonInstanceSerializer<>(Void.class, false)));
         }
@@ -43,7 +44,7 @@ public class Seen {
                     .name("raft").id("node-1").address("127.0.0.1").port(8081).enabled(false).build());
             try (ServiceProvider<Void> provider = discovery.serviceProviderBuilder().serviceName("raft").build()) {
                 provider.start();
-                System.out.printf("%s: read as enabled: %s, handed out: %s%n", form,
+                System.out.printf("%s: read as enabled: %s, returned by the provider: %s%n", form,
                         discovery.queryForInstance("raft", "node-1").isEnabled(), provider.getInstance() != null);
             }
         }
@@ -51,6 +52,6 @@ public class Seen {
 }
 END
 expect "$(java -cp 'lib/*' Seen.java)" <<'END'
-by default: read as enabled: true, handed out: true
-new form: read as enabled: false, handed out: false
+by default: read as enabled: true, returned by the provider: true
+new format: read as enabled: false, returned by the provider: false
 END

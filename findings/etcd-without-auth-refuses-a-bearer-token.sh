@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# etcd 3.4.23, authentication not enabled (over its JSON gateway, which hands the header to gRPC).
+# This script tests how etcd 3.4.23 handles an "authorization" header when authentication is disabled. It calls etcd's
+# JSON gateway, which forwards the header to the gRPC API.
 #
-# Guess: a server without authentication does not read "authorization"; a client that sends its platform's token with every
-# call, as an interceptor for all channels does, is served.
-# Seen: etcd takes any such value for a token of its own, and refuses reads, writes and leases alike, UNAUTHENTICATED, though
-# it asks nobody for a token. A channel to etcd must not share the interceptor.
+# Expected: a server without authentication ignores the "authorization" header. This matters to a client that attaches
+# an unrelated token to every call, for example through an interceptor that all of its channels share.
+# Observed: although authentication is disabled, etcd treats any value of the header as an etcd token. It refuses
+# reads, writes and lease requests with UNAUTHENTICATED.
+# Workaround: do not install the interceptor on the channel to etcd.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 debian_packages etcd-server=3.4.23-4+b4
 start_etcd

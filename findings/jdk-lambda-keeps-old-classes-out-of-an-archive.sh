@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Class-data archive of the JDK 17, made from a list of classes, of a program that uses picocli 4.7.7.
+# This script tests which classes JDK 17 includes in a class-data sharing (CDS) archive that -Xshare:dump creates from a
+# class list. The test program calls CommandLine.registerConverter in picocli 4.7.7.
 #
-# Guessed: whether a converter handed to picocli is a lambda or a class of its own makes no difference to the archive, but
-# for the lambda itself.
-# Seen: with the lambda, the interface that it implements and all of picocli's own converters, which implement it too, are
-# left out and loaded from the jar at each start. The list has the lambda, so the dump links its interface; one of Java 5
-# (class file version 49) is then not archived ("Old class has been linked", with -Xlog:cds), nor is what depends on it.
+# Expected: picocli's own classes are archived whether the program implements its converter as a lambda or as a class.
+# Observed: with a lambda, the converter interface and all of picocli's built-in converters are excluded from the
+# archive, and are loaded from the jar at each start. The cause is that the class list includes the lambda, so the JVM
+# links the converter interface while creating the archive. That interface is compiled for Java 5 (class file version
+# 49). Once such an old interface is linked, the JVM archives neither the interface nor the classes that depend on it.
+# -Xlog:cds reports this as "Old class has been linked".
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 maven_jars info.picocli:picocli:4.7.7
 
@@ -40,7 +42,8 @@ javac -cp 'lib/*' -d classes Seen.java
 jar cf seen.jar -C classes .
 jars=seen.jar:lib/picocli-4.7.7.jar
 
-# archived MAIN: how many of picocli's own converters come from the archive made for that program, as a word.
+# archived MAIN: creates an archive for the program MAIN, and runs the program with that archive. Prints whether none,
+# some or all of picocli's converters were loaded from the archive.
 archived() {
   java -XX:DumpLoadedClassList="$1.list" -cp "$jars" "$1"
   java -Xshare:dump -Xlog:disable -XX:SharedClassListFile="$1.list" -XX:SharedArchiveFile="$1.jsa" -cp "$jars"

@@ -1,37 +1,38 @@
 # shellcheck shell=bash
-# What the findings share. Source it: it makes a temporary folder, goes there, and removes it at the end.
+# Helper functions shared by the scripts in this directory. Sourcing this file also creates a temporary directory and
+# makes it the working directory. That directory is deleted on exit.
 
 set -euo pipefail
-FOLDER=$(mktemp -d)
-PROCESSES=() # ended with the script
+WORK_DIR=$(mktemp -d)
+PROCESSES=() # The ids of the background processes to kill on exit.
 finish() {
   local process
   for process in "${PROCESSES[@]}"; do
-    kill "$process" 2>kill.log || continue # it has ended already
+    kill "$process" 2>kill.log || continue # The process has already exited.
     wait "$process" || true
   done
-  rm -rf "$FOLDER"
+  rm -rf "$WORK_DIR"
 }
 trap finish EXIT
-cd "$FOLDER"
+cd "$WORK_DIR"
 
-# eventually COMMAND...: runs it until it succeeds; fails after a minute.
+# eventually COMMAND...: retries the command until it succeeds. Fails after a minute.
 eventually() {
   local end=$((SECONDS + 60))
   until "$@"; do
-    ((SECONDS < end)) || { echo "not within a minute: $*" >&2 && return 1; }
+    ((SECONDS < end)) || { echo "timed out after a minute: $*" >&2 && return 1; }
     sleep 0.1
   done
 }
 
-# free_ports COUNT: free ports of loopback, on a line.
+# free_ports COUNT: prints COUNT free loopback ports on one line.
 free_ports() {
   python3 -c 'import socket, sys
 sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(int(sys.argv[1]))]
 print(*(s.getsockname()[1] for s in sockets))' "$1"
 }
 
-# maven_jars GROUP:ARTIFACT:VERSION...: these and what they depend on, in lib/.
+# maven_jars GROUP:ARTIFACT:VERSION...: downloads the artifacts and their dependencies into lib/.
 maven_jars() {
   local coordinates group artifact version dependencies=
   for coordinates in "$@"; do
@@ -49,22 +50,22 @@ END
     { cat maven.log >&2 && return 1; }
 }
 
-# npm_packages NAME@VERSION...: these, in node_modules/.
+# npm_packages NAME@VERSION...: installs the packages into node_modules/.
 npm_packages() {
   npm install --silent --no-fund --no-audit --no-save "$@" >npm.log 2>&1 || { cat npm.log >&2 && return 1; }
 }
 
-# expect SEEN: prints what was seen; fails unless it is the text on standard input.
+# expect ACTUAL: prints ACTUAL, and fails unless it equals the expected text, which is read from standard input.
 expect() {
   local expected
   expected=$(cat)
   printf '%s\n' "$1"
-  [[ $1 == "$expected" ]] || { printf 'This has changed. It was:\n%s\n' "$expected" >&2 && return 1; }
+  [[ $1 == "$expected" ]] || { printf 'The behavior has changed. Expected:\n%s\n' "$expected" >&2 && return 1; }
 }
 
-# debian_packages NAME=VERSION...: unpacked in root/, not installed.
+# debian_packages NAME=VERSION...: unpacks the packages into root/ without installing them.
 debian_packages() {
-  chmod 755 . # apt fetches as a user of its own
+  chmod 755 . # apt downloads as an unprivileged user, who needs access to this directory.
   apt-get -qq download "$@" 2>apt.log || { cat apt.log >&2 && return 1; }
   local package
   for package in ./*.deb; do
@@ -72,8 +73,9 @@ debian_packages() {
   done
 }
 
-# start_haproxy SERVERS: with the sections on standard input; its resolvers "names" answer what the file zone says. Returns
-# when so many servers have an address.
+# start_haproxy SERVERS: starts HAProxy with configuration sections that are read from standard input. Also starts a DNS
+# server that serves the records in the file "zone". The configuration can refer to that server as "resolvers names".
+# Returns once HAProxy has resolved the addresses of at least SERVERS backend servers.
 start_haproxy() {
   local names
   names=$(free_ports 1)
@@ -93,7 +95,7 @@ start_haproxy() {
 }
 haproxy_has() { (($(grep -c 'administratively READY' haproxy.log) >= $1)); }
 
-# answers PORT: how often 24 requests get which status and text.
+# answers PORT: sends 24 HTTP requests to PORT, and prints each distinct response (status and body) with its count.
 answers() {
   for _ in {1..24}; do
     curl -s -o answer -w '%{http_code} ' "http://127.0.0.1:$1/"
@@ -101,7 +103,7 @@ answers() {
   done | sort | uniq -c | sed -E 's/^ *([0-9]+)/\1 times/'
 }
 
-# start_etcd: one member on a free port of loopback, ended with the script; ETCD is its address.
+# start_etcd: starts a single-member etcd on a free loopback port, and sets ETCD to its URL. etcd is killed on exit.
 start_etcd() {
   local client peer
   read -r client peer < <(free_ports 2)
@@ -113,7 +115,8 @@ start_etcd() {
   eventually curl -s -o ready.json -m 1 "$ETCD/health" || { cat etcd.log >&2 && return 1; }
 }
 
-# etcd PATH JSON [CURL OPTIONS]: asks, for a second at most where it is a stream; without the header's ids, which are others each time.
+# etcd PATH JSON [CURL OPTIONS]: sends a request to etcd and prints the response. A streaming response is cut off after
+# one second. The ids in the response header are removed, because they differ between runs.
 etcd() {
   local method=$1 body=$2
   shift 2

@@ -1,11 +1,14 @@
 #!/usr/bin/env bash
-# netty-handler 4.2.17.Final with netty-tcnative-boringssl-static 2.0.81.Final, SslContextBuilder.keyManager(File, File).
+# This script tests the cost of loading a PEM key with SslContextBuilder.keyManager(File, File) in netty-handler
+# 4.2.17.Final, using netty-tcnative-boringssl-static 2.0.81.Final as the TLS library.
 #
-# Guess: a certificate and an unencrypted PEM key, handed to the native TLS library, cost what reading them costs.
-# Seen: on the way the key goes into a key store in memory, of the JDK's default type PKCS12, under an empty password that
-# is stretched by 10,000 rounds of HMAC-SHA256, and is taken out of it again. That is most of what a context costs, and it
-# is paid for each: by a server at its start, by a program that gives each client a context of its own.
-# Way out: keyStoreType("JKS"), which stretches nothing. The store never leaves memory.
+# Expected: passing a certificate and an unencrypted PEM key to the native TLS library costs about as much as reading
+# the two files.
+# Observed: Netty first puts the key into an in-memory key store of the JDK's default type, PKCS12, and then reads the
+# key back. PKCS12 applies key stretching (10,000 rounds of HMAC-SHA256) to the store's empty password. The stretching
+# dominates the cost of creating each SslContext, and so slows down server startup and any program that creates a
+# context per client.
+# Workaround: use keyStoreType("JKS"), which does no key stretching. This is safe, as the store never leaves memory.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 maven_jars io.netty:netty-handler:4.2.17.Final io.netty:netty-tcnative-boringssl-static:2.0.81.Final
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=node \
@@ -37,7 +40,7 @@ public class Seen {
         cpuNanos("JKS");
         long byDefault = cpuNanos(null);
         long withJks = cpuNanos("JKS");
-        System.err.printf("CPU a context: %.1f ms by default, %.1f ms with JKS%n",
+        System.err.printf("CPU per context: %.1f ms by default, %.1f ms with JKS%n",
                 byDefault / 1e6 / CONTEXTS, withJks / 1e6 / CONTEXTS);
         System.out.println("by default " + (byDefault > 4 * withJks ? "over" : "at most") + " four times the CPU time of JKS");
     }

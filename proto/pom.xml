@@ -54,7 +54,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Nothing but generated code here: nothing to analyse. -->
+          <!-- This module contains only generated code, so skip static analysis. -->
           <compilerArgs combine.self="override"/>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>

@@ -1,12 +1,13 @@
 # shellcheck shell=bash
-# Functions that the scripts share. Sourcing this file changes to the root of the repository, and sets CALLER_DIR to the
-# directory that paths on the command line are relative to.
+# Functions that the scripts share. Sourcing this file changes the working directory to the root of the repository. The
+# caller's working directory is saved in CALLER_DIR, so that relative paths on the command line can be resolved.
 #
-# All scripts must work in bash 3.2 with BSD tools, as on macOS. There, expanding an empty array under "set -u" is an
-# error, so an array that may be empty is written ${array[@]+"${array[@]}"}.
+# All scripts must work in bash 3.2 with BSD tools, as on macOS. In bash 3.2, expanding an empty array under "set -u" is
+# an error, so an array that may be empty is written ${array[@]+"${array[@]}"}.
 
 CALLER_DIR=$PWD
-# In the C locale, a JVM cannot open files with non-ASCII names, not even its own jars.
+# Switch from the C locale to UTF-8. In the C locale, a JVM cannot open a file whose path has non-ASCII characters, so
+# the JVM could not even load its jars from such a checkout.
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 && $(locale -a 2>/dev/null) == *[Cc].[Uu][Tt][Ff]* ]]; then
   export LC_ALL=C.UTF-8
 fi
@@ -15,11 +16,12 @@ cd "$ROOT" || exit 1
 export CALLER_DIR ROOT
 
 GATEWAY=gateway-server/core
-# The modules that the scripts run.
+# The Maven modules that contain the programs that the scripts run.
 PROGRAMS=$GATEWAY,gateway-server/xds,certs-dev,gateway-client/cli,gateway-client/examples/demo
-# Servers are unpacked here, because installing them would start a service.
+# Debian packages of servers such as etcd are unpacked here, because installing them would start system services.
 TOOLS=$ROOT/target/tools
-# Options for a JVM that runs briefly. The last two keep JDK 24 and later from warning about netty and protobuf.
+# JVM options for short-lived programs. The first two speed up startup. The last two suppress the warnings that JDK 24
+# and later print about Netty and protobuf.
 SHORT_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
   -Dsun.misc.unsafe.memory.access=allow)
 
@@ -41,7 +43,7 @@ update_package_lists() {
   are_lists_fresh=yes
 }
 
-# apt_install PACKAGE...
+# apt_install PACKAGE...: installs the Debian packages, or exits with apt's output if that fails.
 apt_install() {
   local output
   say "installing $*"
@@ -50,7 +52,7 @@ apt_install() {
     die "apt-get could not install $*:"$'\n'"$output"
 }
 
-# apt_unpack PACKAGE...: unpacks the packages into TOOLS.
+# apt_unpack PACKAGE...: downloads the Debian packages and unpacks them into $TOOLS, without installing them.
 apt_unpack() {
   local package
   say "unpacking $* into $TOOLS"
@@ -67,7 +69,8 @@ find_tool() {
   PATH=$PATH:/usr/sbin:$TOOLS/usr/bin:$TOOLS/usr/sbin command -v "$1"
 }
 
-# jdk_release PROGRAM: prints the path of the release file of the JDK that the program belongs to, or fails.
+# jdk_release PROGRAM: finds the JDK that contains PROGRAM, and prints the path of that JDK's "release" file, which
+# states its version. Fails if there is no such file.
 jdk_release() {
   local program=$1 link
   while link=$(readlink "$program"); do
@@ -77,11 +80,11 @@ jdk_release() {
   [[ -e ${program%/*}/../release ]] && echo "${program%/*}/../release"
 }
 
-# is_jdk BIN: succeeds if the directory has a complete JDK, version 17 or later.
+# is_jdk BIN: succeeds if BIN is the bin directory of a complete JDK, version 17 or later.
 is_jdk() {
   local release version pattern='(JAVA_VERSION="|javac )([0-9]+)'
   [[ -x $1/java && -x $1/javac ]] || return 1
-  # Starting the compiler takes longer than most commands do, so the release file comes first.
+  # Read the version from the JDK's release file if there is one, because "javac -version" is slow to start.
   if release=$(jdk_release "$1/javac"); then
     version=$(<"$release")
   else
@@ -90,7 +93,7 @@ is_jdk() {
   [[ $version =~ $pattern ]] && ((BASH_REMATCH[2] >= 17))
 }
 
-# Puts a JDK into PATH, and into JAVA_HOME, which Maven prefers. Fails if the machine has none.
+# Finds a JDK 17 or later, and sets PATH and JAVA_HOME so that the scripts and Maven use that JDK. Fails if none exists.
 find_jdk() {
   local javac home
   if [[ -n ${JAVA_HOME:-} ]] && is_jdk "$JAVA_HOME/bin"; then
@@ -126,19 +129,22 @@ need_jdk() {
 
 need_maven() {
   need_jdk
-  # Otherwise Maven writes an escape code when it exits, even into a file.
+  # Set jansi.noreset so that Maven does not print an ANSI reset code on exit. By default, Maven prints the code even
+  # when the output goes to a file.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -Djansi.noreset=true"
   command -v mvn >/dev/null && return
-  may_install || die "Rollcall needs Maven 3.8.7 or later. Install it, and run this again."
+  may_install || die "Rollcall needs Maven 3.8.7 or later. Install Maven, and run this script again."
   apt_install maven
 }
 
 # --- Building
 
-# The stamp has the time at which the last successful build began. It holds the word "checked" if static analysis ran.
+# The stamp file records the last successful build. The file's modification time is the time at which that build
+# started. The file contains "checked" if the build ran static analysis, and "unchecked" if not.
 STAMP=$ROOT/target/built
 
-# Succeeds if no source of a program has changed since the last build. A directory's time reveals deleted files.
+# Succeeds if the programs have been built and their sources have not changed since. The timestamps of directories are
+# compared as well, because deleting a source file changes only the timestamp of its directory.
 is_built() {
   local module
   [[ -e $STAMP ]] || return 1
@@ -149,26 +155,30 @@ is_built() {
     \( -name pom.xml -o -path './.mvn/*' -o -path '*/src/main' -o -path '*/src/main/*' \) -newer "$STAMP" -print) ]]
 }
 
-# stamped_build KIND MAVEN_OPTION...: packages the modules, and writes KIND into the stamp if that succeeds.
+# stamped_build KIND MAVEN_OPTION...: runs "mvn package", and records a successful build in the file $STAMP. KIND is
+# "checked" if the build runs static analysis, and "unchecked" if not.
 stamped_build() {
   local kind=$1
   shift
   mkdir -p "$ROOT/target"
-  # Maven adds libraries to target/lib, but never removes those that a pom no longer names.
+  # Empty the target/lib directories if a POM may have changed. Maven copies dependencies into these directories, but
+  # never deletes the jar of a dependency that was removed or upgraded.
   if [[ ! -e $STAMP || $(find . -name target -prune -o -name pom.xml -newer "$STAMP" -print) ]]; then
     find . -name node_modules -prune -o -path '*/target/lib' -prune -exec rm -r {} +
   fi
   rm -f "$STAMP"
-  echo "$kind" >"$STAMP.new" # A file that changes during the build is newer than this.
+  # Create the new stamp file before the build starts, so that a source file edited during the build counts as changed.
+  echo "$kind" >"$STAMP.new"
   mvn -B package "$@" && mv "$STAMP.new" "$STAMP"
 }
 
-# Builds the programs unless they are up to date, without test libraries, formatter or static analysis.
+# Builds the programs unless they are up to date. For speed, this skips the tests, the format check and static analysis.
 build() {
   [[ ${ROLLCALL_SKIP_BUILD:-} ]] || is_built || build_with_progress -pl "$PROGRAMS" -am
 }
 
-# build_with_progress MAVEN_OPTION...: concurrent builds wait for each other, where flock exists.
+# build_with_progress MAVEN_OPTION...: runs the build, sends Maven's output to a log file, and prints progress messages.
+# If flock is installed, concurrent builds wait for each other.
 build_with_progress() {
   local log=$ROOT/target/build.log
   need_maven
@@ -187,11 +197,11 @@ build_with_progress() {
   ) 9<pom.xml || exit 1
 }
 
-# show_progress LOG: summarizes Maven's log every five seconds, until it is killed or the script has exited.
+# show_progress LOG: prints a summary of Maven's log every five seconds. Runs until killed or until the script exits.
 show_progress() {
   local ticks=0
   SECONDS=0
-  # Short sleeps, because a killed shell leaves its sleep behind.
+  # Sleep one second at a time. Killing this function does not kill its sleep process, so a long sleep would linger.
   while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
     ((++ticks % 5)) || awk -v seconds="$SECONDS" '
       /Downloaded from/ { files++ }
@@ -206,25 +216,28 @@ class_path() {
   for jar in "$ROOT/$1"/target/rollcall-*.jar; do
     [[ -e $jar && $jar != *-tests.jar ]] && echo "$jar:$ROOT/$1/target/lib/*" && return
   done
-  die "$1 has not been built"
+  die "the module $1 has not been built (there is no JAR in $1/target)"
 }
 
-# --- Class-data archives. With one, a gateway starts in two thirds of the CPU time.
+# --- Class-data sharing (CDS) archives. An archive holds preparsed classes, which cuts a gateway's CPU time
+# during startup by a third.
 
-# archive_file MODULE: prints the name of the module's archive for the JDK in PATH. Fails if that JDK has no release file.
+# archive_file MODULE: prints the path of the module's archive. An archive works only with the JDK that created it, so
+# the file name includes a checksum of the current JDK's "release" file. Fails if the JDK in PATH has no such file.
 archive_file() {
   local release
   release=$(jdk_release "$(command -v java)") || return 1
   echo "$ROOT/$1/target/classes-$(cksum <"$release" | cut -d ' ' -f 1).jsa"
 }
 
-# is_current MODULE ARCHIVE: succeeds if the archive exists and no jar has changed since it was created.
+# is_current MODULE ARCHIVE: succeeds if the class-data archive exists and no jar of the module is newer.
 is_current() {
   local target=$ROOT/$1/target
   [[ -e $2 && -z $(find -H "$target"/rollcall-*.jar "$target/lib" ! -name '*-tests.jar' -newer "$2") ]]
 }
 
-# use_class_archive MODULE: sets CLASS_ARCHIVE to JVM options. The JVM silently ignores an archive that does not match.
+# use_class_archive MODULE: if the module's class-data archive is up to date, sets the array CLASS_ARCHIVE to the JVM
+# options that load the archive. With these options, the JVM silently ignores an archive that it cannot use.
 use_class_archive() {
   local archive
   CLASS_ARCHIVE=(-Xshare:auto)
@@ -232,9 +245,13 @@ use_class_archive() {
   CLASS_ARCHIVE+=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
 }
 
-# archive_classes MODULE COMMAND...: creates the archive unless it is current. The command gets a scratch directory as
-# its first argument, runs the program once, and lists the loaded classes in the file "list" there. An archive written
-# at exit would lack picocli's classes, which target Java 5. If this fails, the program starts without an archive.
+# archive_classes MODULE COMMAND [ARGUMENT]...: creates the module's class-data archive, unless it is up to date.
+#
+# The archive is built from a list of classes, which COMMAND must produce. COMMAND is called with a temporary directory
+# DIR, followed by the ARGUMENTs. COMMAND must run the module's program once and write the loaded classes to DIR/list.
+# The simpler -XX:ArchiveClassesAtExit is not used, because it omits classes compiled for Java 5, such as picocli's.
+#
+# A failure to create the archive is ignored. The program then starts without an archive, which is only slower.
 archive_classes() {
   local module=$1 archive
   shift
@@ -242,20 +259,24 @@ archive_classes() {
   is_current "$module" "$archive" && return
   (
     ! command -v flock >/dev/null || flock 9
-    is_current "$module" "$archive" && exit 0 # Another process has just created it.
+    is_current "$module" "$archive" && exit 0 # Another process created the archive while this one waited for the lock.
     scratch=$(mktemp -d "$archive.XXXXXX") || exit 0
     trap 'rm -rf "$scratch"' EXIT
-    touch "$scratch/began" "$scratch/output" # A jar that changes meanwhile is newer than the archive.
+    # The file "began" records the start time, which later becomes the archive's timestamp. If a jar changes while the
+    # archive is being created, the jar is then newer, and the archive counts as out of date.
+    touch "$scratch/began" "$scratch/output"
     "$1" "$scratch" "${@:2}" 9<&- &&
       java "-XX:SharedArchiveFile=$scratch/classes" -Xshare:dump -XX:+UseG1GC -Xlog:disable \
         "-XX:SharedClassListFile=$scratch/list" -cp "$(class_path "$module")" >"$scratch/output" 2>&1 9<&- || exit 0
     touch -r "$scratch/began" "$scratch/classes"
     rm -f "$ROOT/$module"/target/classes-*.jsa
-    mv "$scratch/classes" "$archive" || true # In one step: a JVM that maps half an archive dies from SIGBUS.
+    # Rename the finished archive into place atomically. A JVM that loads a partly written archive crashes with SIGBUS.
+    mv "$scratch/classes" "$archive" || true
   ) 9<"$ROOT/$module/target"
 }
 
-# list_classes SCRATCH MODULE MAIN ARGUMENT...: a command for archive_classes, for a program that exits on its own.
+# list_classes SCRATCH MODULE MAIN ARGUMENT...: runs the class MAIN until it exits, and writes the loaded classes
+# to SCRATCH/list. Pass this function to archive_classes as its COMMAND.
 list_classes() {
   java "-XX:DumpLoadedClassList=$1/list" "${SHORT_JVM[@]}" -cp "$(class_path "$2")" "${@:3}" >"$1/output" 2>&1
 }
@@ -264,15 +285,16 @@ archive_gateway_classes() {
   archive_classes "$GATEWAY" list_gateway_classes
 }
 
-# Starts and stops a gateway with throwaway certificates. With the user's configuration, it might join a real cluster.
+# list_gateway_classes SCRATCH: starts and stops a gateway, and writes the loaded classes to SCRATCH/list. This gateway
+# uses a throwaway configuration, because with the user's configuration it might join a real gateway cluster.
 list_gateway_classes() {
   local scratch=$1 pid waited
-  say "archiving the gateway's classes, so that later starts are faster"
+  say "creating a JVM class-data archive, so that the gateway starts faster"
   ROLLCALL_SKIP_BUILD=true "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null || return
   java "-XX:DumpLoadedClassList=$scratch/list" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" io.rollcall.server.Main \
     --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" --port 0 --console-port 0 >"$scratch/output" 2>&1 &
   pid=$!
-  trap 'kill "$pid"; exit 1' INT TERM # A background process ignores Ctrl-C.
+  trap 'kill "$pid"; exit 1' INT TERM # The gateway runs in the background and ignores Ctrl-C, so stop it explicitly.
   for ((waited = 0; waited < 900; waited++)); do
     if grep -q '^Gateway ready' "$scratch/output" || ! kill -0 "$pid" 2>/dev/null; then
       break
@@ -283,14 +305,15 @@ list_gateway_classes() {
   wait "$pid" || true
   trap - INT TERM
   grep -q '^Gateway ready' "$scratch/output" && return
-  say "the classes were not archived, because the gateway did not start. It printed:"
+  say "the class-data archive was not created, because the gateway did not start. The gateway printed:"
   cat "$scratch/output"
   return 1
 }
 
 # --- The gateway's offline tools
 
-# run_gateway_tool CLASS ARGUMENT...: replaces this script with the tool.
+# run_gateway_tool CLASS ARGUMENT...: builds the gateway if necessary, and runs the main class io.rollcall.server.CLASS.
+# The JVM replaces the calling script, so this function does not return.
 run_gateway_tool() {
   build
   need_jdk
@@ -299,8 +322,9 @@ run_gateway_tool() {
   exec java "${CLASS_ARCHIVE[@]}" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" "io.rollcall.server.$1" "${@:2}"
 }
 
-# run_with_etcd TASK NEEDS_FILE ARGUMENT...: runs a task on the registry in etcd, with the gateway's own options.
-# NEEDS_FILE is empty for a task that takes no file. The script must define usage().
+# run_with_etcd TASK NEEDS_FILE ARGUMENT...: parses the script's arguments, and runs TASK (backup, import or
+# adopt-restore) on the registry in etcd. Options such as --config have the same meaning as for the gateway. NEEDS_FILE
+# is non-empty if the task takes a FILE argument. The calling script must define usage(), which is called for --help.
 run_with_etcd() {
   local task=$1 needs_file=$2 file=
   shift 2
@@ -322,7 +346,7 @@ run_with_etcd() {
         ;;
       *)
         [[ $needs_file && ! $file ]] || {
-          echo "$task: unexpected $1 (see --help)" >&2
+          echo "$task: unexpected argument $1 (see --help)" >&2
           exit 2
         }
         file=$1
@@ -331,8 +355,8 @@ run_with_etcd() {
     shift
   done
   [[ ! $needs_file || $file ]] || {
-    echo "$task: expected a FILE (see --help)" >&2
+    echo "$task: the FILE argument is missing (see --help)" >&2
     exit 2
   }
-  run_gateway_tool EtcdCopies "$task" "$file" ${options[@]+"${options[@]}"}
+  run_gateway_tool EtcdBackupTool "$task" "$file" ${options[@]+"${options[@]}"}
 }

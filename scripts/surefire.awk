@@ -1,4 +1,5 @@
-# Turns Surefire's XML reports into the result lines of scripts/test. Surefire writes each start tag on one line.
+# Converts Surefire's XML reports into the one-line test results that scripts/test reads. Matching the XML line by line
+# works because Surefire writes each start tag on a single line.
 
 function attribute(name,    value) {
   if (!match($0, " " name "=\"[^\"]*\"")) return ""
@@ -17,7 +18,8 @@ function report(outcome, message,    file) {
   file = FILENAME
   sub(/TEST-/, "", file)
   sub(/\.xml$/, "", file)
-  # The first file has the stack trace. The second exists if the test or its gateways have logged anything.
+  # List the test's log files. CLASS.txt contains the stack trace. CLASS-output.txt is listed only if the test or its
+  # gateways logged something.
   printf "%s\t%s\t%s\t%s\n", outcome, test, message, file ".txt" ((getline ignored <(file "-output.txt")) > 0 ? "\\n     " file "-output.txt" : "")
   close(file "-output.txt")
   test = ""
@@ -32,7 +34,7 @@ function report(outcome, message,    file) {
 test && /^ *<(failure|error)[ >]/ { report("failed", attribute("type") ": " attribute("message")) }
 test && /^ *<skipped/ {
   reason = attribute("message")
-  if (!reason) { # An assumption's reason is only in its stack trace.
+  if (!reason) { # A test that was skipped by a failed assumption has the reason only in its stack trace.
     reason = $0
     sub(/.*(TestAbortedException|Assumption failed): /, "", reason)
   }

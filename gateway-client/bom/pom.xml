@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- For programs that use the client: the versions of grpc, netty, tcnative and protobuf with which it is tested. Without
-     a parent, whose other versions are none of those programs' business; BomTest compares the versions with the parent's. -->
+<!-- Applications import this BOM to get the versions of gRPC, Netty, tcnative and protobuf that the client is tested
+     with. It does not inherit from the root POM, because that would impose all of Rollcall's other dependency versions
+     on those applications. BomTest checks that the versions here match those in the root POM. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.rollcall</groupId>
@@ -17,7 +18,8 @@
   </properties>
 
   <build>
-    <!-- The same as the parent's, so that the build's commands hold for this module, too. -->
+    <!-- This POM has no parent, so repeat the root POM's plugin versions. Maven commands that run on all modules
+         then work for this module as well. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -69,7 +71,7 @@
         <artifactId>netty-tcnative-boringssl-static</artifactId>
         <version>${tcnative.version}</version>
       </dependency>
-      <!-- netty and grpc first: the first BOM that names an artifact wins. -->
+      <!-- Import Netty and gRPC first, because the first BOM that lists an artifact sets its version. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

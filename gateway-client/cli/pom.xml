@@ -23,7 +23,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- What the client logs, the commands say themselves. -->
+    <!-- Discard the client library's log, because the command-line client prints its own messages. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>

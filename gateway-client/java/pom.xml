@@ -36,7 +36,7 @@
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
-      <!-- On the class path with grpc-core anyway. -->
+      <!-- Using Gson adds no jar to an application's class path, because grpc-core already depends on it. -->
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

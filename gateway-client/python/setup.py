@@ -1,7 +1,7 @@
-"""Builds the package with the messages of gateway.proto, which protoc generates.
+"""Builds the package, including the message classes that protoc generates from gateway.proto.
 
-protoc is Debian's ``protobuf-compiler``; ``descriptor.proto``, which gateway.proto imports, is in ``libprotobuf-dev``
-there. If that package is missing, grpcio-tools' own protoc and copy are used where grpcio-tools is installed.
+The build needs protoc and ``descriptor.proto``, which gateway.proto imports. On Debian, they are in the packages
+``protobuf-compiler`` and ``libprotobuf-dev``. If either is missing, the build uses grpcio-tools, which bundles both.
 """
 
 import importlib.util
@@ -21,7 +21,7 @@ INCLUDES = (Path("/usr/include"), Path("/usr/local/include"))
 
 
 class BuildWithMessages(build_py):
-    """Generates the messages beside the copied modules."""
+    """A build step that copies the Python modules as usual, and then generates the protobuf message classes."""
 
     def run(self) -> None:
         super().run()
@@ -29,15 +29,15 @@ class BuildWithMessages(build_py):
         (out / "rollcall" / "v1").mkdir(parents=True, exist_ok=True)
         source = next((d for d in PROTO_DIRECTORIES if (d / PROTOS[0]).exists()), None)
         if source is None:
-            sys.exit(f"no {PROTOS[0]} (expected: in one of {', '.join(map(str, PROTO_DIRECTORIES))})")
-        own = HERE / "src"
+            sys.exit(f"cannot find {PROTOS[0]} in any of {', '.join(map(str, PROTO_DIRECTORIES))}")
+        local_source = HERE / "src"
         command, include = compiler()
-        arguments = [f"-I{source}", f"-I{own}", *include, f"--python_out={out}", f"--pyi_out={out}"]
+        arguments = [f"-I{source}", f"-I{local_source}", *include, f"--python_out={out}", f"--pyi_out={out}"]
         subprocess.run([*command, *arguments, *PROTOS, *OWN_PROTOS], check=True)
 
 
 def compiler() -> tuple:
-    """Returns protoc, and where descriptor.proto is."""
+    """Returns the protoc command, and the ``-I`` option that lets protoc find descriptor.proto."""
     for directory in INCLUDES:
         if shutil.which("protoc") and (directory / "google" / "protobuf" / "descriptor.proto").exists():
             return ["protoc"], [f"-I{directory}"]
@@ -45,8 +45,8 @@ def compiler() -> tuple:
     if tools and tools.origin:
         return [sys.executable, "-m", "grpc_tools.protoc"], [f"-I{Path(tools.origin).parent / '_proto'}"]
     sys.exit(
-        "no protoc with google/protobuf/descriptor.proto (expected: Debian's protobuf-compiler and libprotobuf-dev,"
-        " or Python's grpcio-tools)"
+        "cannot find protoc and google/protobuf/descriptor.proto; install Debian's protobuf-compiler and"
+        " libprotobuf-dev, or Python's grpcio-tools"
     )
 
 

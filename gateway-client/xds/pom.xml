@@ -9,7 +9,7 @@
   </parent>
   <artifactId>rollcall-client-xds</artifactId>
   <name>Rollcall xDS credentials</name>
-  <description>Certificate and token for gRPC's xDS client.</description>
+  <description>Supplies a Rollcall certificate and token to gRPC's xDS client.</description>
 
   <dependencies>
     <dependency>
@@ -17,7 +17,7 @@
       <artifactId>rollcall-gateway-client</artifactId>
     </dependency>
     <dependency>
-      <!-- Whoever calls xds:///… has it. -->
+      <!-- The scope is "provided" because an application that uses xds:/// targets already depends on grpc-xds. -->
       <groupId>io.grpc</groupId>
       <artifactId>grpc-xds</artifactId>
       <scope>provided</scope>

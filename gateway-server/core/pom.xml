@@ -11,7 +11,7 @@
   <name>Rollcall gateway</name>
 
   <properties>
-    <!-- Lincheck looks into the JDK's own classes. -->
+    <!-- Lincheck needs access to JDK internals. -->
     <test.jvm.flags>--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-exports java.base/jdk.internal.util=ALL-UNNAMED --add-exports java.base/sun.security.action=ALL-UNNAMED</test.jvm.flags>
     <test.jvms>2</test.jvms>
   </properties>
@@ -143,7 +143,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The tests of xds and the system tests use the same fixtures. -->
+            <!-- Package the test classes as a jar, so that the xds and system-tests modules can use the fixtures. -->
             <id>fixtures</id>
             <goals>
               <goal>test-jar</goal>
@@ -161,7 +161,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Lincheck instruments every class that is loaded, so it gets its own JVM. -->
+            <!-- Lincheck instruments every class that is loaded, so run the Lincheck tests in a separate JVM. -->
             <id>lincheck</id>
             <goals>
               <goal>test</goal>
@@ -172,7 +172,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The same holds for Jazzer. -->
+            <!-- Jazzer instruments every class that is loaded, so run the fuzz tests in a separate JVM. -->
             <id>fuzz</id>
             <goals>
               <goal>test</goal>
@@ -214,7 +214,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- By hand, through scripts/mutate: would a unit test notice a bug in these packages? -->
+      <!-- Mutation testing with PIT. Run it manually with scripts/mutate. -->
       <id>mutation</id>
       <build>
         <plugins>
@@ -230,17 +230,18 @@
               </dependency>
             </dependencies>
             <configuration>
-              <!-- The quick ones that reach these packages: a bug that survives is tried with each of them. -->
+              <!-- Use only the fast tests of the mutated packages. For each mutant (injected bug) that goes undetected,
+                   PIT runs every test that covers the mutated code, so slow tests would make the run much longer. -->
               <targetTests>
                 <param>io.rollcall.server.access.*Test</param>
                 <param>io.rollcall.server.admission.*Test</param>
-                <param>io.rollcall.server.discovery.*Test</param>
+                <param>io.rollcall.server.httpsd.*Test</param>
                 <param>io.rollcall.server.identity.*Test</param>
                 <param>io.rollcall.server.liveness.*Test</param>
                 <param>io.rollcall.server.registry.*Test</param>
                 <param>io.rollcall.server.watch.*Test</param>
-                <param>io.rollcall.server.transport.GatePermissionsTest</param>
-                <param>io.rollcall.server.transport.GateWithdrawalTest</param>
+                <param>io.rollcall.server.transport.EndpointPermissionsTest</param>
+                <param>io.rollcall.server.transport.EndpointRevocationTest</param>
                 <param>io.rollcall.server.transport.PeerEndpointTest</param>
               </targetTests>
               <excludedTestClasses>
@@ -259,7 +260,7 @@
               <avoidCallsTo>
                 <avoidCallsTo>org.slf4j</avoidCallsTo>
               </avoidCallsTo>
-              <!-- Many bugs make a test wait until its time is over. -->
+              <!-- Use several threads, because many mutants make a test wait until it times out. -->
               <threads>4</threads>
               <mutationUnitSize>60</mutationUnitSize>
               <timestampedReports>false</timestampedReports>

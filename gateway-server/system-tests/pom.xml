@@ -14,14 +14,15 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Gateways run in the tests' JVM, which therefore has the shipped options. -->
+    <!-- The tests run gateways inside the test JVM, so give that JVM the same options as a released gateway. -->
     <test.jvm.flags>@../core/jvm.options</test.jvm.flags>
-    <!-- These tests wait more than they compute. -->
+    <!-- These tests spend most of their time waiting, so several JVMs can run in parallel. -->
     <test.jvms>3</test.jvms>
   </properties>
 
   <dependencies>
-    <!-- The coverage report includes the modules that are not in test scope. -->
+    <!-- JaCoCo's aggregate report leaves out dependencies in test scope. The modules whose coverage is to be reported
+         are therefore declared in the default scope. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-gateway-server</artifactId>
@@ -70,7 +71,7 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-cli</artifactId>
       <exclusions>
-        <!-- This logger would discard the gateway's log. -->
+        <!-- Exclude the CLI module's no-op logger, which would discard the log of the gateways under test. -->
         <exclusion>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-nop</artifactId>
@@ -114,14 +115,15 @@
             <include>**/*IT.java</include>
           </includes>
           <environmentVariables>
-            <!-- A script that a test runs must not replace the jars under test. -->
+            <!-- Some tests run the scripts in scripts/. Keep those scripts from rebuilding the jars under test. -->
             <ROLLCALL_SKIP_BUILD>true</ROLLCALL_SKIP_BUILD>
             <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
           </environmentVariables>
         </configuration>
         <executions>
           <execution>
-            <!-- These tests run in "mvn verify", so that "mvn package" needs no other program. -->
+            <!-- The system tests need external programs such as etcd and Chromium. Run them in "mvn verify" instead
+                 of the test phase, so that "mvn package" works without those programs. -->
             <id>default-test</id>
             <phase>integration-test</phase>
           </execution>
@@ -132,7 +134,7 @@
 
   <profiles>
     <profile>
-      <!-- KeycloakIT, a long test, needs a real issuer. -->
+      <!-- Downloads Keycloak for KeycloakIT, a long-running test that needs a real OIDC provider. -->
       <id>keycloak</id>
       <activation>
         <property>
@@ -186,7 +188,7 @@
                   <goal>report-aggregate</goal>
                 </goals>
                 <configuration>
-                  <!-- Generated from the templates. -->
+                  <!-- Leave the classes that are generated from the console's templates out of the report. -->
                   <excludes>
                     <exclude>**/jte/**</exclude>
                   </excludes>

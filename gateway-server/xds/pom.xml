@@ -27,7 +27,7 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
-          <!-- The gateway already has the other libraries. -->
+          <!-- Copy only the Envoy API into target/lib. The core module supplies all other dependencies. -->
           <includeGroupIds>io.envoyproxy.controlplane</includeGroupIds>
         </configuration>
       </plugin>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>rollcall-common</artifactId>
   <name>Rollcall PEM files, trust and addresses</name>
-  <description>Reads PEM files; decides which servers are trusted; reads and writes hosts and ports. Needs the JDK alone.</description>
+  <description>PEM parsing, server trust and host:port handling. Depends only on the JDK.</description>
 
   <dependencies>
     <dependency>

@@ -1,4 +1,4 @@
-// A small client of a Rollcall gateway, to copy and change. It keeps the rules in gateway-client/README.md.
+// A minimal Rollcall client to copy and adapt. It follows the rules in docs/guides/writing-a-client.md.
 package main
 
 import (
@@ -27,19 +27,19 @@ import (
 )
 
 const (
-	deadline     = 10 * time.Second
-	firstPause   = 250 * time.Millisecond
-	longestPause = 10 * time.Second
+	deadline       = 10 * time.Second
+	initialBackoff = 250 * time.Millisecond
+	maxBackoff     = 10 * time.Second
 )
 
-// Client is a connection to a gateway, as the node that the certificate names.
+// Client is a connection to a gateway. It authenticates as the node that is named in its client certificate.
 type Client struct {
 	NodeID  int32
 	gateway pb.GatewayServiceClient
 	channel *grpc.ClientConn
 }
 
-// Dial connects with a directory of cert.pem, key.pem, ca.pem and token.jwt.
+// Dial connects to a gateway using cert.pem, key.pem, ca.pem and token.jwt from the given directory.
 func Dial(target, directory string) (*Client, error) {
 	ca, err := os.ReadFile(filepath.Join(directory, "ca.pem"))
 	if err != nil {
@@ -47,14 +47,14 @@ func Dial(target, directory string) (*Client, error) {
 	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(ca) {
-		return nil, fmt.Errorf("no certificate in ca.pem of %s", directory)
+		return nil, fmt.Errorf("%s/ca.pem contains no certificate", directory)
 	}
-	// Read at each handshake, so that the next connection has the renewed ones.
+	// Reload cert.pem and key.pem for each TLS handshake, so that new connections pick up a renewed certificate.
 	certificate := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		pair, err := tls.LoadX509KeyPair(filepath.Join(directory, "cert.pem"), filepath.Join(directory, "key.pem"))
 		return &pair, err
 	}
-	nodeID, err := nodeOf(certificate)
+	nodeID, err := nodeIDOf(certificate)
 	if err != nil {
 		return nil, err
 	}
@@ -69,8 +69,8 @@ func Dial(target, directory string) (*Client, error) {
 	return &Client{nodeID, pb.NewGatewayServiceClient(channel), channel}, nil
 }
 
-// nodeOf reads the node's id from the certificate's name, spiffe://DOMAIN/ns/NAMESPACE/node/ID.
-func nodeOf(certificate func(*tls.CertificateRequestInfo) (*tls.Certificate, error)) (int32, error) {
+// nodeIDOf extracts the node ID from the certificate's URI SAN, spiffe://DOMAIN/ns/NAMESPACE/node/ID.
+func nodeIDOf(certificate func(*tls.CertificateRequestInfo) (*tls.Certificate, error)) (int32, error) {
 	pair, err := certificate(nil)
 	if err != nil {
 		return 0, err
@@ -85,10 +85,11 @@ func nodeOf(certificate func(*tls.CertificateRequestInfo) (*tls.Certificate, err
 			return int32(number), err
 		}
 	}
-	return 0, fmt.Errorf("cert.pem names no node")
+	return 0, fmt.Errorf("cert.pem is not a node certificate: it has no URI SAN that ends in /node/ID")
 }
 
-// tokenFile is read for each call, since tokens are renewed more often than certificates.
+// tokenFile implements gRPC per-call credentials. Its value is the path of the file that contains the bearer token. The
+// file is reread for each call, because tokens are renewed frequently.
 type tokenFile string
 
 func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
@@ -98,32 +99,39 @@ func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string
 
 func (tokenFile) RequireTransportSecurity() bool { return true }
 
-// StayRegistered keeps the node registered until the context ends: then the node leaves. It returns REPLACED when another
-// process has registered as this node, and REMOVED when an operator removed it. act is told each registration: found the
-// cluster if IsBootstrap is true, else join its nodes.
+// StayRegistered keeps the node registered until ctx is canceled, and then deregisters the node. It returns REPLACED if
+// another process registers as this node, and REMOVED if an operator removes the node. It calls onRegistered after each
+// registration; the callback should bootstrap the cluster if IsBootstrap is true, and otherwise join the listed nodes.
 func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeRequest,
-	act func(*pb.RegisterNodeResponse)) (pb.SessionEnd, error) {
+	onRegistered func(*pb.RegisterNodeResponse)) (pb.SessionEnd, error) {
 	node.NodeId = c.NodeID
-	var member *pb.RegisterNodeResponse // the registration with which it became one
+	// The response to the node's latest registration, or nil if the node does not belong to a cluster yet.
+	var membership *pb.RegisterNodeResponse
 	for {
-		node.Incarnation = incarnation() // fresh for each session, the same in a retry
-		node.MemberOfEpoch = member.GetEpoch()
+		// The incarnation is a random session ID. Retries of the registration below must send the same value.
+		node.Incarnation = incarnation()
+		node.MemberOfEpoch = membership.GetEpoch()
 		var session *pb.RegisterNodeResponse
-		err := again(ctx, func(ctx context.Context, trailer grpc.CallOption) (err error) {
+		err := retry(ctx, func(ctx context.Context, trailer grpc.CallOption) (err error) {
 			session, err = c.gateway.RegisterNode(ctx, node, trailer)
 			return err
 		})
 		var ended pb.SessionEnd
 		if status.Code(err) == codes.FailedPrecondition {
-			// An attempt whose answer was lost did register, and its session has ended since. A heartbeat tells why.
+			// An earlier attempt to register succeeded, but its response was lost. The session that the attempt created
+			// has since ended, so send a heartbeat to find out why.
 			var reply *pb.HeartbeatResponse
 			reply, err = c.heartbeat(ctx, node.Incarnation)
 			ended = reply.GetEnded()
-		} else if err == nil && isReset(member, session) {
-			ended = pb.SessionEnd_RESET // registered as a member of a cluster that is gone: nobody would found the next one
+		} else if err == nil && isReset(membership, session) {
+			// This node's cluster has been reset. A node that sends MemberOfEpoch never becomes the bootstrap node,
+			// so register again without that field to become eligible to bootstrap the new cluster.
+			ended = pb.SessionEnd_RESET
 		} else if err == nil {
-			act(session)
-			member = session // from now on it is never told to found another cluster
+			onRegistered(session)
+			// Remember this response, so that later registrations send its epoch as MemberOfEpoch. MemberOfEpoch tells
+			// the gateway that this node already belongs to a cluster and must not be chosen to bootstrap another.
+			membership = session
 			ended, err = c.heartbeats(ctx, session, node.Incarnation)
 		}
 		if err != nil {
@@ -134,27 +142,29 @@ func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeReques
 		case pb.SessionEnd_REPLACED, pb.SessionEnd_REMOVED:
 			return ended, nil
 		case pb.SessionEnd_RESET:
-			member = nil
+			membership = nil
 		}
 	}
 }
 
-// answer is what every reply holds.
-type answer interface {
+// epochReply is any gateway response that carries the current epoch and the registry ID.
+type epochReply interface {
 	GetEpoch() int64
 	GetRegistryId() string
 }
 
-// isReset tells whether the cluster of that registration was reset since. Epochs compare within one registry only.
-func isReset(known *pb.RegisterNodeResponse, reply answer) bool {
+// isReset reports whether the cluster was reset between an earlier registration and a later reply. A reset increases
+// the epoch. Epochs can be compared only if the registry ID, which identifies the gateway's store, is unchanged.
+func isReset(known *pb.RegisterNodeResponse, reply epochReply) bool {
 	return known != nil && reply.GetRegistryId() == known.RegistryId && reply.GetEpoch() > known.Epoch
 }
 
-// heartbeats returns why the session has ended.
-func (c *Client) heartbeats(ctx context.Context, session *pb.RegisterNodeResponse, incarnation uint64) (pb.SessionEnd, error) {
+// heartbeats sends heartbeats until the session ends, and returns the reason why it ended.
+func (c *Client) heartbeats(ctx context.Context, session *pb.RegisterNodeResponse,
+	incarnation uint64) (pb.SessionEnd, error) {
 	interval := time.Duration(session.HeartbeatIntervalMs) * time.Millisecond
 	for {
-		if err := pause(ctx, time.Duration(float64(interval)*(0.9+0.2*mathrand.Float64()))); err != nil {
+		if err := sleep(ctx, time.Duration(float64(interval)*(0.9+0.2*mathrand.Float64()))); err != nil {
 			return 0, err
 		}
 		reply, err := c.heartbeat(ctx, incarnation)
@@ -171,7 +181,7 @@ func (c *Client) heartbeats(ctx context.Context, session *pb.RegisterNodeRespons
 }
 
 func (c *Client) heartbeat(ctx context.Context, incarnation uint64) (reply *pb.HeartbeatResponse, err error) {
-	err = again(ctx, func(ctx context.Context, trailer grpc.CallOption) (err error) {
+	err = retry(ctx, func(ctx context.Context, trailer grpc.CallOption) (err error) {
 		reply, err = c.gateway.Heartbeat(ctx, &pb.HeartbeatRequest{NodeId: c.NodeID, Incarnation: incarnation}, trailer)
 		return err
 	})
@@ -182,62 +192,63 @@ func (c *Client) leave(incarnation uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 	if _, err := c.gateway.RemoveNode(ctx, &pb.RemoveNodeRequest{NodeId: c.NodeID, Incarnation: incarnation}); err != nil {
-		log.Printf("the node could not leave, its lease will expire: %v", err)
+		log.Printf("failed to deregister the node, so it stays listed until its lease expires: %v", err)
 	}
 }
 
-// Close ends the connection.
+// Close closes the connection to the gateway.
 func (c *Client) Close() error { return c.channel.Close() }
 
 func incarnation() uint64 {
 	var bytes [8]byte
 	if _, err := rand.Read(bytes[:]); err != nil {
-		panic(err) // the system has no randomness
+		panic(err) // The system's random source is unavailable.
 	}
-	return binary.LittleEndian.Uint64(bytes[:]) | 1 // not 0
+	return binary.LittleEndian.Uint64(bytes[:]) | 1 // An incarnation must not be 0.
 }
 
-// again makes a call, and repeats it while the gateway is away. It returns what no repetition mends.
-func again(ctx context.Context, call func(context.Context, grpc.CallOption) error) error {
+// retry makes a call and retries it after transient failures. It returns the first error that is not retryable.
+func retry(ctx context.Context, call func(context.Context, grpc.CallOption) error) error {
 	for attempt := 0; ; attempt++ {
 		var trailer metadata.MD
-		limited, cancel := context.WithTimeout(ctx, deadline)
-		err := call(limited, grpc.Trailer(&trailer))
+		callCtx, cancel := context.WithTimeout(ctx, deadline)
+		err := call(callCtx, grpc.Trailer(&trailer))
 		cancel()
 		if err == nil {
 			return nil
 		}
-		if err := afterFailure(ctx, err, trailer, attempt); err != nil {
+		if err := backOff(ctx, err, trailer, attempt); err != nil {
 			return err
 		}
 	}
 }
 
-// afterFailure waits before the next attempt, at least as long as the gateway asks.
-func afterFailure(ctx context.Context, failure error, trailer metadata.MD, attempt int) error {
+// backOff waits before a failed call is retried. If the trailer contains a retry delay from the gateway, backOff waits
+// at least that long. If the failure is not retryable, backOff returns the failure immediately.
+func backOff(ctx context.Context, failure error, trailer metadata.MD, attempt int) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	switch status.Code(failure) {
 	case codes.Unavailable, codes.DeadlineExceeded, codes.ResourceExhausted, codes.Aborted:
-		log.Printf("the gateway is away, trying again: %v", failure) // a TLS fault is told here, too
+		log.Printf("gateway unavailable, retrying: %v", failure) // TLS errors are also reported as Unavailable.
 	default:
 		return failure
 	}
-	wait := longestPause
+	wait := maxBackoff
 	if attempt < 5 {
-		wait = firstPause << attempt
+		wait = initialBackoff << attempt
 	}
 	wait = time.Duration(float64(wait) * (0.5 + mathrand.Float64()/2))
-	if asked := trailer.Get("grpc-retry-pushback-ms"); len(asked) > 0 {
-		if ms, err := strconv.Atoi(asked[0]); err == nil && time.Duration(ms)*time.Millisecond > wait {
+	if pushback := trailer.Get("grpc-retry-pushback-ms"); len(pushback) > 0 {
+		if ms, err := strconv.Atoi(pushback[0]); err == nil && time.Duration(ms)*time.Millisecond > wait {
 			wait = time.Duration(ms) * time.Millisecond
 		}
 	}
-	return pause(ctx, wait)
+	return sleep(ctx, wait)
 }
 
-func pause(ctx context.Context, wait time.Duration) error {
+func sleep(ctx context.Context, wait time.Duration) error {
 	select {
 	case <-time.After(wait):
 		return nil

@@ -1,4 +1,4 @@
-// Joins a cluster, follows its changes, and leaves at Ctrl-C.
+// This example joins a cluster, watches it for changes, and leaves on Ctrl-C.
 package main
 
 import (
@@ -17,13 +17,14 @@ import (
 
 func main() {
 	if len(os.Args) != 4 {
-		log.Fatal("Usage: join GATEWAY CREDENTIALS ADDRESS, such as: join localhost:8090 dev-certs/alpha/node-1 10.0.0.7:5000")
+		log.Fatal("Usage: join GATEWAY CREDENTIALS ADDRESS\n" +
+			"Example: join localhost:8090 dev-certs/alpha/node-1 10.0.0.7:5000")
 	}
 	host, port, err := net.SplitHostPort(os.Args[3])
 	if err != nil {
 		log.Fatal(err)
 	}
-	number, err := strconv.ParseInt(port, 10, 32)
+	portNumber, err := strconv.ParseInt(port, 10, 32)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -45,16 +46,16 @@ func main() {
 		}
 	}()
 
-	node := &pb.RegisterNodeRequest{IpAddress: host, Port: int32(number), Capabilities: []string{"raft"}}
+	node := &pb.RegisterNodeRequest{IpAddress: host, Port: int32(portNumber), Capabilities: []string{"raft"}}
 	ended, err := client.StayRegistered(ctx, node, func(session *pb.RegisterNodeResponse) {
 		if session.IsBootstrap {
-			fmt.Printf("node %d founds the cluster\n", client.NodeID)
+			fmt.Printf("node %d bootstraps the cluster\n", client.NodeID)
 		} else {
-			fmt.Printf("node %d joins %d others\n", client.NodeID, len(session.Nodes))
+			fmt.Printf("node %d joins %d other nodes\n", client.NodeID, len(session.Nodes))
 		}
 	})
 	if err == nil {
-		log.Fatalf("node %d is no member any more: %v", client.NodeID, ended)
+		log.Fatalf("node %d is no longer a member: %v", client.NodeID, ended)
 	}
 	if !errors.Is(err, context.Canceled) {
 		log.Fatal(err)

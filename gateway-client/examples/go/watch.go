@@ -11,13 +11,13 @@ import (
 	pb "rollcall/v1"
 )
 
-// View is the cluster at one revision. Leader 0: none is known.
+// View is the state of the cluster at one revision. Leader is 0 if there is no leader.
 type View struct {
 	Nodes  map[int32]*pb.NodeInfo
 	Leader int32
 }
 
-// Members returns the ids of the nodes, in order.
+// Members returns the node IDs in ascending order.
 func (v *View) Members() []int32 {
 	ids := make([]int32, 0, len(v.Nodes))
 	for id := range v.Nodes {
@@ -27,25 +27,26 @@ func (v *View) Members() []int32 {
 	return ids
 }
 
-// Watch calls changed with the cluster as it is, and after each change, until the context ends.
+// Watch calls changed with the cluster's initial state, and again after each change. It runs until ctx is canceled.
 func (c *Client) Watch(ctx context.Context, changed func(*View)) error {
 	view := &View{}
-	from := &pb.WatchNodesRequest{} // without a revision: begin with a snapshot
+	from := &pb.WatchNodesRequest{} // The first request has no revision, so the gateway starts with a snapshot.
 	for attempt := 0; ; attempt++ {
 		trailer, err := c.follow(ctx, from, view, func() {
 			attempt = 0
 			changed(view)
 		})
-		if err := afterFailure(ctx, err, trailer, attempt); err != nil {
+		if err := backOff(ctx, err, trailer, attempt); err != nil {
 			return err
 		}
 	}
 }
 
-// follow reads one stream to its end.
-func (c *Client) follow(ctx context.Context, from *pb.WatchNodesRequest, view *View, changed func()) (metadata.MD, error) {
+// follow opens one watch stream and applies its messages to view until the stream fails.
+func (c *Client) follow(ctx context.Context, from *pb.WatchNodesRequest, view *View,
+	changed func()) (metadata.MD, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel() // or a stream that is left early would stay open
+	defer cancel() // Cancel the stream on return, so that it does not leak.
 	stream, err := c.gateway.WatchNodes(ctx, from)
 	if err != nil {
 		return nil, err
@@ -56,7 +57,7 @@ func (c *Client) follow(ctx context.Context, from *pb.WatchNodesRequest, view *V
 		if err != nil {
 			return stream.Trailer(), err
 		}
-		if err := take(message, view, snapshot, from); err != nil {
+		if err := applyMessage(message, view, snapshot, from); err != nil {
 			from.Reset()
 			return nil, err
 		}
@@ -69,11 +70,13 @@ func (c *Client) follow(ctx context.Context, from *pb.WatchNodesRequest, view *V
 	}
 }
 
-// take applies a message to the view, and notes in from where to go on after an outage.
-func take(message *pb.WatchNodesResponse, view *View, snapshot map[int32]*pb.NodeInfo, from *pb.WatchNodesRequest) error {
+// applyMessage applies a watch message to view. It also records the message's revision in the watch request, so that
+// the watch can resume at that revision after an outage.
+func applyMessage(message *pb.WatchNodesResponse, view *View, snapshot map[int32]*pb.NodeInfo,
+	from *pb.WatchNodesRequest) error {
 	switch event := message.Event.(type) {
 	case *pb.WatchNodesResponse_Resync:
-		return nil // a snapshot follows; the view stays until it is complete
+		return nil // The gateway sends a new snapshot next. Keep the current view until the snapshot is complete.
 	case *pb.WatchNodesResponse_Snapshot:
 		for _, node := range event.Snapshot.Nodes {
 			snapshot[node.NodeId] = node
@@ -85,7 +88,7 @@ func take(message *pb.WatchNodesResponse, view *View, snapshot map[int32]*pb.Nod
 	case *pb.WatchNodesResponse_Changes:
 		for _, change := range event.Changes.Changes {
 			if change.Revision != from.GetAfterRevision()+1 {
-				return status.Errorf(codes.Aborted, "a change before revision %d is missing", change.Revision)
+				return status.Errorf(codes.Aborted, "the watch stream has a gap just before revision %d", change.Revision)
 			}
 			from.AfterRevision = &change.Revision
 			apply(change, view)
@@ -96,12 +99,12 @@ func take(message *pb.WatchNodesResponse, view *View, snapshot map[int32]*pb.Nod
 }
 
 func apply(change *pb.WatchChange, view *View) {
-	switch what := change.Change.(type) {
+	switch kind := change.Change.(type) {
 	case *pb.WatchChange_Node:
-		view.Nodes[what.Node.NodeId] = what.Node
-	case *pb.WatchChange_Gone:
-		delete(view.Nodes, what.Gone)
+		view.Nodes[kind.Node.NodeId] = kind.Node
+	case *pb.WatchChange_RemovedNodeId:
+		delete(view.Nodes, kind.RemovedNodeId)
 	case *pb.WatchChange_Leader:
-		view.Leader = what.Leader.LeaderId
+		view.Leader = kind.Leader.LeaderId
 	}
 }

@@ -1,11 +1,11 @@
-// Joins a cluster, follows its changes, and leaves at Ctrl-C.
+// Joins a cluster, watches it for changes, and leaves on Ctrl-C.
 
 import {GatewayClient} from './rollcall.js';
 
 const [target, credentials, address] = process.argv.slice(2);
 if (!address) {
   console.error('Usage: node join.js GATEWAY CREDENTIALS ADDRESS');
-  console.error('such as: node join.js localhost:8090 dev-certs/alpha/node-1 10.0.0.7:5000');
+  console.error('Example: node join.js localhost:8090 dev-certs/alpha/node-1 10.0.0.7:5000');
   process.exit(2);
 }
 const [, ipAddress, port] = /^(.*):(\d+)$/.exec(address);
@@ -15,9 +15,9 @@ for (const name of ['SIGINT', 'SIGTERM']) {
   process.once(name, () => stop.abort());
 }
 
-function act(session) {
+function onRegistered(session) {
   const others = session.nodes.map((node) => node.nodeId);
-  console.log(session.isBootstrap ? `node ${client.nodeId} founds the cluster` : `node ${client.nodeId} joins ${others}`);
+  console.log(`node ${client.nodeId} ${session.isBootstrap ? 'bootstraps the cluster' : `joins ${others}`}`);
 }
 
 async function follow() {
@@ -26,12 +26,13 @@ async function follow() {
   }
 }
 
-const stay = client.stayRegistered({ipAddress, port: Number(port), capabilities: ['raft']}, act, stop.signal);
-const results = await Promise.allSettled([stay, follow()].map((one) => one.finally(() => stop.abort())));
+const description = {ipAddress, port: Number(port), capabilities: ['raft']};
+const membership = client.stayRegistered(description, onRegistered, stop.signal);
+const results = await Promise.allSettled([membership, follow()].map((task) => task.finally(() => stop.abort())));
 client.close();
 for (const {value, reason} of results) {
   if (value) {
-    console.log(`node ${client.nodeId} is no member any more: ${value}`);
+    console.log(`node ${client.nodeId} is no longer a member: ${value}`);
   } else if (reason && reason.name !== 'AbortError') {
     console.error(reason.message);
     process.exitCode = 1;

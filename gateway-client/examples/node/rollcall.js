@@ -1,16 +1,16 @@
-// A small client of a Rollcall gateway, to copy and change. It keeps the rules in gateway-client/README.md.
+// A minimal Rollcall client to copy and adapt. It follows the rules in docs/guides/writing-a-client.md.
 
 import {randomBytes, X509Certificate} from 'node:crypto';
 import {readFileSync, statSync} from 'node:fs';
 import {readFile} from 'node:fs/promises';
 import {join} from 'node:path';
-import {setTimeout as pause} from 'node:timers/promises';
+import {setTimeout as sleep} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
 import grpc from '@grpc/grpc-js';
 import {loadSync} from '@grpc/proto-loader';
 
-// Fields are in camel case: {node_id: 7} would be dropped without an error, {nodeId: 7} counts. 64-bit numbers are
-// decimal text, since a JavaScript number cannot hold them.
+// proto-loader converts field names to camel case: write {nodeId: 7}, because {node_id: 7} is silently ignored.
+// 64-bit integers are loaded as decimal strings, because a JavaScript number cannot represent every 64-bit value.
 const definition = loadSync(fileURLToPath(new URL('gateway.proto', import.meta.url)), {
   longs: String, enums: String, defaults: true, oneofs: true,
 });
@@ -19,8 +19,8 @@ const {GatewayService} = grpc.loadPackageDefinition(definition).rollcall.v1;
 const {ABORTED, DEADLINE_EXCEEDED, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNAVAILABLE} = grpc.status;
 const TRANSIENT = [ABORTED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, UNAVAILABLE];
 const DEADLINE_MS = 10_000;
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 10_000;
+const INITIAL_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 10_000;
 
 export class GatewayClient {
   #target;
@@ -28,7 +28,7 @@ export class GatewayClient {
   #service;
   #certificateTime;
 
-  /** @param directory holds cert.pem, key.pem, ca.pem and token.jwt */
+  /** @param directory the directory that contains cert.pem, key.pem, ca.pem and token.jwt */
   constructor(target, directory) {
     this.#target = target;
     this.#directory = directory;
@@ -36,13 +36,17 @@ export class GatewayClient {
     this.nodeId = Number(/\/node\/(\d+)$/.exec(subjectAltName)?.[1]);
   }
 
-  /** Returns the connection, a new one when the certificate was renewed: write cert.pem last. */
-  #connected() {
+  /**
+   * Returns the gRPC client, and recreates it if cert.pem has changed. Only cert.pem is checked for changes, so a tool
+   * that renews the credentials must write cert.pem after the other files.
+   */
+  #stub() {
     const file = (name) => join(this.#directory, name);
     const {mtimeMs} = statSync(file('cert.pem'));
     if (mtimeMs !== this.#certificateTime) {
       const [ca, key, cert] = ['ca.pem', 'key.pem', 'cert.pem'].map((name) => readFileSync(file(name)));
-      // The token is read for each call, since it is renewed more often. A line break at its end would fail the call.
+      // Reread the token for each call, because tokens are renewed frequently. Trim the text, because a trailing
+      // newline is not allowed in a header value.
       const token = grpc.credentials.createFromMetadataGenerator((_, done) => {
         readFile(file('token.jwt'), 'utf8').then((text) => {
           const metadata = new grpc.Metadata();
@@ -51,52 +55,59 @@ export class GatewayClient {
         }, done);
       });
       const credentials = grpc.credentials.combineChannelCredentials(grpc.credentials.createSsl(ca, key, cert), token);
-      this.#service?.close(); // calls in flight go on
+      this.#service?.close(); // Closing the previous client does not cancel its calls in flight.
       this.#service = new GatewayService(this.#target, credentials, {'grpc.keepalive_time_ms': 30_000});
       this.#certificateTime = mtimeMs;
     }
     return this.#service;
   }
 
-  #once(method, request) {
+  #callOnce(method, request) {
     return new Promise((resolve, reject) => {
       const options = {deadline: Date.now() + DEADLINE_MS};
-      this.#connected()[method](request, options, (error, reply) => (error ? reject(error) : resolve(reply)));
+      this.#stub()[method](request, options, (error, reply) => (error ? reject(error) : resolve(reply)));
     });
   }
 
-  /** Makes a call, and repeats it while the gateway is away. Throws what no repetition mends, and when aborted. */
+  /** Makes a call and retries it after transient failures. Throws if the error is not retryable or `signal` aborts. */
   async call(method, request, signal) {
     for (let attempt = 0; ; attempt++) {
       try {
-        return await this.#once(method, request);
+        return await this.#callOnce(method, request);
       } catch (error) {
-        await afterFailure(error, attempt, signal);
+        await backOff(error, attempt, signal);
       }
     }
   }
 
   /**
-   * Keeps the node registered until it is aborted: then the node leaves. Returns REPLACED when another process has
-   * registered as this node, and REMOVED when an operator removed it.
+   * Keeps the node registered until `signal` aborts, and then deregisters the node. Returns REPLACED if another process
+   * registers as this node, and REMOVED if an operator removes the node.
    *
-   * @param node its ipAddress, port, capabilities and metadata
-   * @param act is told each registration: found the cluster if isBootstrap is true, else join its nodes
+   * @param node the node's ipAddress, port, capabilities and metadata
+   * @param onRegistered called after each registration. The callback should bootstrap the cluster if isBootstrap is
+   *     true, and otherwise join the listed nodes.
    */
-  async stayRegistered(node, act, signal) {
+  async stayRegistered(node, onRegistered, signal) {
     const {nodeId} = this;
-    let member = {epoch: '0'}; // the registration with which it became one
+    // The response to the node's latest registration. Epoch 0 means that the node does not belong to a cluster yet.
+    let member = {epoch: '0'};
     for (;;) {
-      const incarnation = String(randomBytes(8).readBigUInt64LE() || 1n); // fresh for each session, the same in a retry
+      // The incarnation is a random session ID. Retries of the registration below must send the same value.
+      const incarnation = String(randomBytes(8).readBigUInt64LE() || 1n);
       const request = {...node, nodeId, incarnation, memberOfEpoch: member.epoch};
       let ended;
       try {
         const session = await this.call('registerNode', request, signal);
         if (isReset(member, session)) {
-          ended = 'RESET'; // registered as a member of a cluster that is gone: nobody would found the next one
+          // This node's cluster has been reset. A node that sends a nonzero memberOfEpoch is never chosen as the
+          // bootstrap node, so register again with 0 to become eligible to bootstrap the new cluster.
+          ended = 'RESET';
         } else {
-          await act(session);
-          member = session; // from now on it is never told to found another cluster
+          await onRegistered(session);
+          // Remember this response, so that later registrations send its epoch as memberOfEpoch. memberOfEpoch tells
+          // the gateway that this node already belongs to a cluster and must not be chosen to bootstrap another.
+          member = session;
           ended = await this.#heartbeats(session, incarnation, signal);
         }
       } catch (error) {
@@ -104,7 +115,8 @@ export class GatewayClient {
           await this.#leave(incarnation);
           throw error;
         }
-        // An attempt whose answer was lost did register, and its session has ended since. A heartbeat tells why.
+        // An earlier attempt to register succeeded, but its response was lost. The session that the attempt created
+        // has since ended, so send a heartbeat to find out why.
         ({ended} = await this.call('heartbeat', {nodeId, incarnation}, signal));
       }
       if (ended === 'REPLACED' || ended === 'REMOVED') {
@@ -116,10 +128,10 @@ export class GatewayClient {
     }
   }
 
-  /** Returns why the session has ended. */
+  /** Sends heartbeats until the session ends, and returns the reason why it ended. */
   async #heartbeats(session, incarnation, signal) {
     for (;;) {
-      await pause(session.heartbeatIntervalMs * (0.9 + 0.2 * Math.random()), undefined, {signal});
+      await sleep(session.heartbeatIntervalMs * (0.9 + 0.2 * Math.random()), undefined, {signal});
       const reply = await this.call('heartbeat', {nodeId: this.nodeId, incarnation}, signal);
       if (reply.status !== 'acknowledged') {
         return reply.ended;
@@ -132,18 +144,21 @@ export class GatewayClient {
 
   async #leave(incarnation) {
     try {
-      await this.#once('removeNode', {nodeId: this.nodeId, incarnation});
+      await this.#callOnce('removeNode', {nodeId: this.nodeId, incarnation});
     } catch (error) {
-      console.error(`the node could not leave, its lease will expire: ${error.details}`);
+      console.error(`failed to deregister the node, so it stays listed until its lease expires: ${error.details}`);
     }
   }
 
-  /** Yields the cluster's nodes, by id, and the leader's id, 0 for none: at first, and after each change. */
+  /**
+   * Yields the cluster's initial state, and then the new state after each change. The state has two fields: `nodes`
+   * is a map keyed by node ID, and `leaderId` is the leader's ID, or 0 if there is no leader.
+   */
   async *watch(signal) {
     let view = {nodes: new Map(), leaderId: 0};
-    let seen; // where to go on after an outage; undefined: with a snapshot
+    let resumeFrom; // The position at which to resume after an outage, or undefined to start with a snapshot.
     for (let attempt = 0; !signal.aborted; attempt++) {
-      const stream = this.#connected().watchNodes(seen ?? {});
+      const stream = this.#stub().watchNodes(resumeFrom ?? {});
       const cancel = () => stream.cancel();
       signal.addEventListener('abort', cancel);
       try {
@@ -152,7 +167,7 @@ export class GatewayClient {
           attempt = 0;
           const {revision: afterRevision, registryId, branch} = message;
           if (message.event === 'resync') {
-            continue; // a snapshot follows; the view stays until it is complete
+            continue; // The gateway sends a new snapshot next. Keep the current view until the snapshot is complete.
           }
           if (message.event === 'snapshot') {
             message.snapshot.nodes.forEach((node) => snapshot.set(node.nodeId, node));
@@ -163,21 +178,21 @@ export class GatewayClient {
             snapshot = new Map();
           }
           for (const change of message.changes?.changes ?? []) {
-            if (BigInt(change.revision) !== BigInt(seen.afterRevision) + 1n) {
-              seen = undefined;
+            if (BigInt(change.revision) !== BigInt(resumeFrom.afterRevision) + 1n) {
+              resumeFrom = undefined;
               throw Object.assign(new Error(), {code: ABORTED, details: `a change before ${change.revision} is missing`});
             }
-            seen.afterRevision = change.revision;
+            resumeFrom.afterRevision = change.revision;
             apply(change, view);
           }
-          seen = {afterRevision, registryId, branch};
+          resumeFrom = {afterRevision, registryId, branch};
           if (message.event !== 'progress') {
             yield view;
           }
         }
       } catch (error) {
         if (!signal.aborted) {
-          await afterFailure(error, attempt, signal);
+          await backOff(error, attempt, signal);
         }
       } finally {
         signal.removeEventListener('abort', cancel);
@@ -191,7 +206,10 @@ export class GatewayClient {
   }
 }
 
-/** Whether the cluster of that answer was reset since. Epochs compare within one registry only. */
+/**
+ * Returns whether the cluster was reset between an earlier registration (`known`) and a later reply. A reset increases
+ * the epoch. Epochs can be compared only if the registry ID, which identifies the gateway's store, is unchanged.
+ */
 function isReset(known, reply) {
   return reply.registryId === known.registryId && BigInt(reply.epoch) > BigInt(known.epoch);
 }
@@ -199,20 +217,23 @@ function isReset(known, reply) {
 function apply(change, view) {
   if (change.change === 'node') {
     view.nodes.set(change.node.nodeId, change.node);
-  } else if (change.change === 'gone') {
-    view.nodes.delete(change.gone);
+  } else if (change.change === 'removedNodeId') {
+    view.nodes.delete(change.removedNodeId);
   } else if (change.change === 'leader') {
     view.leaderId = change.leader.leaderId;
   }
 }
 
-/** Waits before the next attempt, at least as long as the gateway asks; throws the error if no repetition mends it. */
-async function afterFailure(error, attempt, signal) {
+/**
+ * Waits before a failed call is retried. If the error's metadata contains a retry delay from the gateway, waits at
+ * least that long. If the error is not retryable, rethrows it immediately.
+ */
+async function backOff(error, attempt, signal) {
   if (!TRANSIENT.includes(error.code)) {
     throw error;
   }
-  console.error(`the gateway is away, trying again: ${error.details}`); // a TLS fault is told here, too
-  const asked = Number(error.metadata?.get('grpc-retry-pushback-ms')[0] ?? 0);
-  const wait = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** attempt) * (0.5 + Math.random() / 2);
-  await pause(Math.max(asked, wait), undefined, {signal});
+  console.error(`gateway unavailable, retrying: ${error.details}`); // TLS errors are also reported as UNAVAILABLE.
+  const pushback = Number(error.metadata?.get('grpc-retry-pushback-ms')[0] ?? 0);
+  const wait = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** attempt) * (0.5 + Math.random() / 2);
+  await sleep(Math.max(pushback, wait), undefined, {signal});
 }

@@ -7,27 +7,27 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Calls the nodes behind xDS targets, such as xds:///raft, and says when that begins to work or to fail. */
+/** Repeatedly calls the given xDS targets, such as xds:///raft, and prints the result whenever it changes. */
 class Call {
     public static void main(String... targets) throws InterruptedException {
-        // gRPC's health service; an empty request is about the whole server.
+        // This example calls the standard gRPC health service. An empty request checks the health of the whole server.
         List<HealthGrpc.HealthBlockingStub> nodes = Stream.of(targets)
                 .map(target -> Grpc.newChannelBuilder(target, InsecureChannelCredentials.create()).build())
                 .map(HealthGrpc::newBlockingStub)
                 .toList();
-        String before = "";
+        String previous = "";
         while (true) {
             for (HealthGrpc.HealthBlockingStub node : nodes) {
-                String now = "answered";
+                String result = "succeeded";
                 try {
                     node.withDeadlineAfter(30, TimeUnit.SECONDS).check(HealthCheckRequest.getDefaultInstance());
                 } catch (StatusRuntimeException e) {
-                    now = "failed: " + e.getMessage();
+                    result = "failed: " + e.getMessage();
                 }
-                if (!now.equals(before)) {
-                    System.out.println(now);
+                if (!result.equals(previous)) {
+                    System.out.println(result);
                 }
-                before = now;
+                previous = result;
             }
             Thread.sleep(100);
         }

@@ -1,27 +1,28 @@
-// Calls the nodes behind xDS targets, such as xds:///raft, and says when that begins to work or to fail.
+// Repeatedly calls the given xDS targets, such as xds:///raft, and prints the result whenever it changes.
 
-import {setTimeout as pause} from 'node:timers/promises';
+import {setTimeout as sleep} from 'node:timers/promises';
 import grpc from '@grpc/grpc-js';
 import {register} from '@grpc/grpc-js-xds';
 
 register();
 const clients = process.argv.slice(2).map((target) => new grpc.Client(target, grpc.credentials.createInsecure()));
 
-// gRPC's health service, whose empty request is about the whole server. Your own services have generated clients.
+// This example calls the standard gRPC health service. An empty request checks the health of the whole server.
+// To call your own services, use generated clients instead.
 const check = (client) => new Promise((resolve) => {
-  const asItIs = (bytes) => bytes;
-  client.makeUnaryRequest('/grpc.health.v1.Health/Check', asItIs, asItIs, Buffer.alloc(0), new grpc.Metadata(),
-    {deadline: Date.now() + 30_000}, (error) => resolve(error ? `failed: ${error.message}` : 'answered'));
+  const identity = (bytes) => bytes;
+  client.makeUnaryRequest('/grpc.health.v1.Health/Check', identity, identity, Buffer.alloc(0), new grpc.Metadata(),
+    {deadline: Date.now() + 30_000}, (error) => resolve(error ? `failed: ${error.message}` : 'succeeded'));
 });
 
-let before;
+let previous;
 while (true) {
   for (const client of clients) {
-    const now = await check(client);
-    if (now !== before) {
-      console.log(now);
+    const result = await check(client);
+    if (result !== previous) {
+      console.log(result);
     }
-    before = now;
+    previous = result;
   }
-  await pause(100);
+  await sleep(100);
 }

@@ -1,22 +1,23 @@
-"""Calls the nodes behind xDS targets, such as xds:///raft, and says when that begins to work or to fail."""
+"""Repeatedly calls the given xDS targets, such as xds:///raft, and prints the result whenever it changes."""
 
 import sys
 import time
 
 import grpc
 
-# gRPC's health service, whose empty request is about the whole server. Your own services have generated stubs.
+# This example calls the standard gRPC health service. An empty request checks the health of the whole server.
+# To call your own services, use generated stubs instead.
 CHECKS = [grpc.insecure_channel(target).unary_unary("/grpc.health.v1.Health/Check") for target in sys.argv[1:]]
 
-before = None
+previous = None
 while True:
     for check in CHECKS:
         try:
             check(b"", timeout=30)
-            now = "answered"
+            result = "succeeded"
         except grpc.RpcError as error:
-            now = f"failed: {error.details()}"
-        if now != before:
-            print(now, flush=True)
-        before = now
+            result = f"failed: {error.details()}"
+        if result != previous:
+            print(result, flush=True)
+        previous = result
     time.sleep(0.1)

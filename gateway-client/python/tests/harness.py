@@ -1,4 +1,4 @@
-"""Gateway processes that the tests share, and a relay that stands for another address of a gateway."""
+"""Test fixtures: shared gateway processes, and a TCP relay that tests place between a client and a gateway."""
 
 import atexit
 import contextlib
@@ -24,54 +24,60 @@ from rollcall import GatewayClient, NodeSession
 ROOT = Path(__file__).resolve().parents[3]
 GATEWAY = ROOT / "gateway-server" / "core"
 TIMEOUT = 90.0
-"""How many seconds a test waits for something that must happen. It only detects a hang, and is never a speed limit."""
+"""How long a test waits for an expected event, in seconds. The value is large because it only has to detect a hang."""
 LONG = os.environ.get("ROLLCALL_ALL") == "true"
-"""Whether scripts/test --all runs the long forms."""
+"""True under scripts/test --all, which also runs the long tests and enforces time limits."""
 LONG_LEASES = ("--heartbeat-interval", "1s", "--node-timeout", "1h", "--suspect-after", "1h", "--stream-grace", "1h")
-"""Options of a gateway whose nodes are neither suspected nor expired, however slowly the tests run."""
+"""Gateway options under which a node is never suspected and never expires, however slowly the tests run."""
 SHORT_LEASES = ("--heartbeat-interval", "200ms", "--node-timeout", "2s")
-"""Options of a gateway whose nodes may expire at any time on a slow machine."""
+"""Gateway options under which leases expire quickly. On a slow machine, even a healthy node may expire."""
 _OUTPUT = "gateway-output"
 
 
 def long_form(test):
-    """Marks a test that exists only under scripts/test --all. Otherwise it is not even reported as skipped."""
+    """Marks a test that runs only under scripts/test --all. Other runs omit the test without reporting a skip."""
     return test if LONG else None
 
 
 def within(seconds: float) -> float:
-    """Returns a bound on real time under scripts/test --all, and otherwise TIMEOUT."""
+    """Returns a test's time limit: ``seconds`` under scripts/test --all, and the long TIMEOUT otherwise."""
     return seconds if LONG else TIMEOUT
 
 
 def needs(packages: str, *parts: str):
-    """Skips a test if one of the programs or absolute paths is missing."""
+    """Returns a decorator that skips a test if a required program or file is missing.
+
+    Each of ``parts`` is a program name or an absolute file path. ``packages`` names the Debian packages to install.
+    """
     missing = [part for part in parts if not (shutil.which(part) or os.path.isabs(part) and os.path.exists(part))]
     reason = f"{missing[0]} is missing (on Debian or Ubuntu: apt-get install {packages})" if missing else ""
     return unittest.skipIf(missing, reason)
 
 
 def interruptible():
-    """What a shell starts in the background ignores SIGINT, and so would all below it."""
+    """Restores the default SIGINT handler, so that a test can interrupt a child process. Use it as ``preexec_fn``.
+
+    Tests that run as a background job of a shell ignore SIGINT, and their child processes inherit that setting.
+    """
     signal.signal(signal.SIGINT, signal.SIG_DFL)
 
 
-def eventually(condition: Callable[[], object], what: str, seconds: float = TIMEOUT) -> None:
-    """Waits until the condition holds; fails the test if it does not in time."""
-    ends = time.monotonic() + seconds
+def eventually(condition: Callable[[], object], description: str, seconds: float = TIMEOUT) -> None:
+    """Waits until the condition is true, and fails the test if that takes longer than the given time."""
+    deadline = time.monotonic() + seconds
     while not condition():
-        if time.monotonic() > ends:
-            raise AssertionError(f"not within {seconds:g} s: {what}")
+        if time.monotonic() > deadline:
+            raise AssertionError(f"timed out after {seconds:g} s waiting for: {description}")
         time.sleep(0.02)
 
 
 def await_heartbeats(session: NodeSession, count: int) -> None:
-    """Waits until the gateway has acknowledged that many more heartbeats."""
+    """Waits until the gateway has acknowledged the given number of additional heartbeats."""
     for _ in range(count):
-        eventually(lambda before=session.heard_at: session.heard_at != before, "a heartbeat")
+        eventually(lambda before=session.last_response_at: session.last_response_at != before, "a heartbeat")
 
 
-class Files:
+class DevCerts:
     """Development certificates for nodes 1 to 3 of each namespace. They are deleted when the process exits."""
 
     def __init__(self, *namespaces: str) -> None:
@@ -81,31 +87,38 @@ class Files:
         self.issue(*namespaces)
 
     def issue(self, *namespaces: str) -> None:
-        """Creates the files that are missing in these namespaces."""
+        """Creates any certificates, keys and tokens that are missing for the given namespaces."""
         options = [f"--namespace={name}:1-3" for name in namespaces]
         command = [str(ROOT / "scripts" / "dev-certs"), str(self.certs), *options]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
-    def node(self, number: int, namespace: str = "alpha") -> Path:
-        return self.certs / namespace / f"node-{number}"
+    def node(self, node_id: int, namespace: str = "alpha") -> Path:
+        return self.certs / namespace / f"node-{node_id}"
 
-    def copy_of_node(self, number: int, name: str, namespace: str = "alpha") -> Path:
-        """Returns a copy of a node's directory, with the gateway's CA in it, to change."""
+    def copy_of_node(self, node_id: int, name: str, namespace: str = "alpha") -> Path:
+        """Copies a node's credentials and the gateway's CA certificate into a directory that a test may modify."""
         copy = self.directory / name
-        shutil.copytree(self.node(number, namespace), copy)
+        shutil.copytree(self.node(node_id, namespace), copy)
         shutil.copy(self.certs / "gateway" / "ca.pem", copy / "ca.pem")
         return copy
 
 
 @functools.lru_cache(maxsize=None)
-def foreign_files() -> Files:
-    """Returns certificates that no gateway trusts. Gateways serve a namespace t0, but neither alpha nor beta."""
-    return Files("t0", "alpha", "beta")
+def untrusted_files() -> DevCerts:
+    """Returns certificates from CAs that no test gateway trusts.
+
+    The certificates are for three namespaces: t0, alpha and beta. The test gateways serve t0, but trust a different CA
+    for that namespace. The gateways do not serve alpha or beta.
+    """
+    return DevCerts("t0", "alpha", "beta")
 
 
 @functools.lru_cache(maxsize=None)
 def _class_archive() -> List[str]:
-    """Returns the JVM options for the class-data archive that shortens a gateway's start. scripts/lib.sh creates it."""
+    """Returns the JVM options that make a gateway start faster by using a class data sharing (CDS) archive.
+
+    Creates the archive if necessary.
+    """
     script = 'source "$1"; archive_gateway_classes >&2; use_class_archive "$GATEWAY"; '
     script += 'printf "%s\\n" "${CLASS_ARCHIVE[@]}"'
     command = ["bash", "-c", script, "bash", str(ROOT / "scripts" / "lib.sh")]
@@ -115,7 +128,7 @@ def _class_archive() -> List[str]:
 class Gateway:
     """A gateway process with its own data directory. Its output goes to the logger "gateway"."""
 
-    def __init__(self, files: Files, *options: str) -> None:
+    def __init__(self, files: DevCerts, *options: str) -> None:
         self._arguments = [
             *("--config", str(files.certs / "gateway.yaml")),
             *("--data-dir", tempfile.mkdtemp(dir=files.directory)),
@@ -126,7 +139,7 @@ class Gateway:
         self.start()
 
     def start(self) -> None:
-        """Starts the process. After kill(), it has the same port and data as before."""
+        """Starts the process. A restart after kill() reuses the port and the data directory."""
         self._output: List[str] = []
         self.process = subprocess.Popen(
             [
@@ -152,7 +165,7 @@ class Gateway:
         try:
             eventually(lambda: self._ready or self.process.poll() is not None, "the gateway is ready")
             if self._ready is None:
-                raise AssertionError("the gateway ended: " + "\n".join(self._output[-5:]))
+                raise AssertionError("the gateway exited: " + "\n".join(self._output[-5:]))
         except AssertionError:
             self.kill()
             raise
@@ -174,14 +187,14 @@ class Gateway:
                 )
 
     def reload(self) -> None:
-        """Makes the gateway read its files again. Does not wait for that."""
+        """Makes the gateway reload its configuration and credential files. Does not wait for the reload."""
         os.kill(self.process.pid, signal.SIGHUP)
 
-    def stop(self) -> None:
-        """Halts the process, as a long pause would."""
+    def suspend(self) -> None:
+        """Suspends the process, to simulate a long pause."""
         os.kill(self.process.pid, signal.SIGSTOP)
 
-    def go_on(self) -> None:
+    def resume(self) -> None:
         os.kill(self.process.pid, signal.SIGCONT)
 
     def kill(self) -> None:
@@ -191,7 +204,7 @@ class Gateway:
 
 
 class Relay:
-    """Passes TCP connections on to another port of this machine, until it is told to cut them."""
+    """Forwards TCP connections to another local port. A test can cut the connections to simulate an outage."""
 
     def __init__(self, to_port: int) -> None:
         self._to_port = to_port
@@ -220,11 +233,11 @@ class Relay:
             except OSError:
                 return
             self.accepted += 1
-            passing = threading.Thread(target=self._pass_on, args=(incoming,), daemon=True)
-            self._threads.append(passing)
-            passing.start()
+            forwarder = threading.Thread(target=self._forward, args=(incoming,), daemon=True)
+            self._threads.append(forwarder)
+            forwarder.start()
 
-    def _pass_on(self, incoming: socket.socket) -> None:
+    def _forward(self, incoming: socket.socket) -> None:
         with incoming, contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self._to_port)) as outgoing:
             with self._lock:
                 if not self._is_open or outgoing.getpeername()[1] != self._to_port:
@@ -237,10 +250,10 @@ class Relay:
                     self._open.discard(incoming)
 
     @staticmethod
-    def _copy(one: socket.socket, other: socket.socket) -> None:
+    def _copy(first: socket.socket, second: socket.socket) -> None:
         with selectors.DefaultSelector() as ready:
-            ready.register(one, selectors.EVENT_READ, other)
-            ready.register(other, selectors.EVENT_READ, one)
+            ready.register(first, selectors.EVENT_READ, second)
+            ready.register(second, selectors.EVENT_READ, first)
             while True:
                 for key, _ in ready.select():
                     content = key.fileobj.recv(65536)  # type: ignore[union-attr]
@@ -249,25 +262,28 @@ class Relay:
                     key.data.sendall(content)
 
     def cut(self) -> None:
-        """Ends all connections, and those that come."""
+        """Closes all connections, and rejects new ones until restore() is called."""
         with self._lock:
             self._is_open = False
-            for one in self._open:
+            for connection in self._open:
                 with contextlib.suppress(OSError):
-                    one.shutdown(socket.SHUT_RDWR)
+                    connection.shutdown(socket.SHUT_RDWR)
 
-    def mend(self) -> None:
+    def restore(self) -> None:
         self._is_open = True
 
     def switch_to(self, gateway: Gateway) -> None:
-        """Cuts all connections, and forwards new ones to another gateway, as if the first had lost its store."""
+        """Cuts all connections, and forwards new ones to a different gateway.
+
+        To a client, the switch looks as if the gateway at the relay's address had lost its store.
+        """
         self.cut()
         self._to_port = gateway.port
-        self.mend()
+        self.restore()
 
     def close(self) -> None:
         with contextlib.suppress(OSError):
-            self._listener.shutdown(socket.SHUT_RDWR)  # which ends accept()
+            self._listener.shutdown(socket.SHUT_RDWR)  # This unblocks accept().
         self._listener.close()
         self.cut()
         for thread in self._threads:
@@ -275,14 +291,14 @@ class Relay:
 
 
 @functools.lru_cache(maxsize=None)
-def _shared_files() -> Tuple[Files, List[str]]:
-    """Returns the certificates of all gateways, and the unused namespaces: one for each test that has been loaded."""
+def _shared_files() -> Tuple[DevCerts, List[str]]:
+    """Returns the certificates that all test gateways share, and a list that holds one unused namespace per test."""
 
     def count(case: type) -> int:
         return len(unittest.defaultTestLoader.getTestCaseNames(case)) + sum(map(count, case.__subclasses__()))
 
     namespaces = [f"t{i}" for i in range(count(GatewayCase))]
-    return Files(*namespaces), namespaces
+    return DevCerts(*namespaces), namespaces
 
 
 @functools.lru_cache(maxsize=None)
@@ -293,11 +309,11 @@ def _shared_gateway(options: Tuple[str, ...]) -> Gateway:
 
 
 def _time_out(*_: object) -> None:
-    raise AssertionError("the test hangs")
+    raise AssertionError("the test timed out")
 
 
 class GatewayCase(unittest.TestCase):
-    """Each test has its own namespace, so that all tests can share a gateway."""
+    """Base class for tests that need a gateway. Each test gets its own namespace, so that tests can share gateways."""
 
     OPTIONS: Tuple[str, ...] = LONG_LEASES
 
@@ -307,27 +323,30 @@ class GatewayCase(unittest.TestCase):
         signal.signal(signal.SIGALRM, _time_out)
         signal.alarm(int(5 * TIMEOUT))
         self.addCleanup(signal.alarm, 0)
-        self.addCleanup(self._no_thread_is_left, set(threading.enumerate()))  # early, so that it runs late
+        # Cleanups run in reverse order, so this check runs after the test's clients have been closed.
+        self.addCleanup(self._assert_no_leaked_threads, set(threading.enumerate()))
         if not LONG:
-            # A heartbeat would otherwise time out after a second, which a stalled machine can cause at any time.
-            patch = mock.patch("rollcall._session._SHORTEST_DEADLINE", TIMEOUT)
+            # Increase the client's heartbeat timeout, because on a busy machine a call can take longer than the
+            # default of one second.
+            patch = mock.patch("rollcall._session._MIN_CALL_TIMEOUT", TIMEOUT)
             patch.start()
             self.addCleanup(patch.stop)
 
-    def _no_thread_is_left(self, before: Set[threading.Thread]) -> None:
-        def left() -> List[str]:
-            return [one.name for one in set(threading.enumerate()) - before if one.name != _OUTPUT]
+    def _assert_no_leaked_threads(self, before: Set[threading.Thread]) -> None:
+        def leaked_threads() -> List[str]:
+            return [thread.name for thread in set(threading.enumerate()) - before if thread.name != _OUTPUT]
 
-        self.assertEqual([], [name for name in left() if name.startswith("rollcall")], "after close()")
-        eventually(lambda: not left(), "grpcio's own threads end, too")
+        client_threads = [name for name in leaked_threads() if name.startswith("rollcall")]
+        self.assertEqual([], client_threads, "threads left after close()")
+        eventually(lambda: not leaked_threads(), "grpcio's threads have terminated")
 
     def shared(self, options: Optional[Tuple[str, ...]] = None) -> Gateway:
-        """Returns the gateway of all tests that use these options. A test must leave it running."""
+        """Returns the gateway that is shared by all tests with these options. A test must leave the gateway running."""
         return _shared_gateway(options or self.OPTIONS)
 
     @contextlib.contextmanager
     def killed(self, gateway: Gateway):
-        """Kills the gateway, and starts it again after the block."""
+        """Kills the gateway for the duration of a ``with`` block, and restarts the gateway afterwards."""
         gateway.kill()
         try:
             yield
@@ -345,12 +364,12 @@ class GatewayCase(unittest.TestCase):
         self.addCleanup(relay.close)
         return relay
 
-    def node(self, number: int) -> Path:
-        """The credentials of one of this test's nodes, 1 to 3."""
-        return self.files.node(number, self.namespace)
+    def node(self, node_id: int) -> Path:
+        """Returns the credentials directory of one of this test's nodes, which are numbered 1 to 3."""
+        return self.files.node(node_id, self.namespace)
 
-    def client(self, number: int, *targets: str) -> GatewayClient:
-        return self.client_of(self.node(number), *targets)
+    def client(self, node_id: int, *targets: str) -> GatewayClient:
+        return self.client_of(self.node(node_id), *targets)
 
     def operator(self, gateway: Gateway) -> GatewayClient:
         return self.client_of(self.files.certs / self.namespace / "operator-admin", gateway.target)

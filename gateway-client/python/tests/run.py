@@ -1,9 +1,9 @@
 """Runs the tests for scripts/test: run.py REPORTS_DIR [TEST]...
 
-Writes one log per test into the directory, and appends one line per test to its file "results", in the format that
+Writes one log file per test into REPORTS_DIR, and appends one line per test to REPORTS_DIR/results, in the format that
 scripts/test describes. A failed test does not change the exit code.
 
-The tests run one after the other, because they share gateways, and starting a gateway costs more than most tests.
+The tests run sequentially, so that they can share gateways. Starting a gateway takes longer than most tests do.
 """
 
 import logging
@@ -57,7 +57,10 @@ class Report(unittest.TestResult):
 
 
 def _name(test):
-    """Returns Class#test. A failure outside any test has a description instead, such as "setUpClass (module.Class)"."""
+    """Returns the test's name as Class#test.
+
+    For a failure outside any test, returns unittest's description instead, such as "setUpClass (module.Class)".
+    """
     return "#".join(test.id().split(".")[-2:]) if isinstance(test, unittest.TestCase) else test.id()
 
 

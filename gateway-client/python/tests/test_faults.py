@@ -1,6 +1,9 @@
-"""Each cause of a failure: the message names cause, target and file, and tells an outage from what must be mended.
+"""Tests the errors that the client raises when a call fails.
 
-What the client finds in its own files, before it connects, is in test_offline.
+Each message must name the cause, the gateway address and any credential file that caused the failure. Each error must
+be classified correctly as transient or permanent.
+
+test_offline covers the problems that the client detects in its own files before it connects.
 """
 
 import shutil
@@ -8,9 +11,9 @@ import socket
 import subprocess
 import threading
 
-from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, foreign_files, needs
+from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, untrusted_files, needs
 from rollcall import GatewayClient, GatewayError, SessionState
-from test_sessions import Heard
+from test_sessions import RecordingListener
 
 TRANSIENT, PERMANENT = True, False
 
@@ -18,44 +21,48 @@ TRANSIENT, PERMANENT = True, False
 class FaultTest(GatewayCase):
     def setUp(self):
         super().setUp()
-        self.others = foreign_files()
+        self.untrusted = untrusted_files()
         self.directory = self.files.copy_of_node(1, self._testMethodName, self.namespace)
         self.certificate = self.directory / "cert.pem"
         self.token = self.directory / "token.jwt"
 
-    def fails(self, is_transient, *words, target=None, server_name=None, timeout=TIMEOUT):
+    def assert_fails(self, is_transient, *fragments, target=None, server_name=None, timeout=TIMEOUT):
         target = target or self.shared().target
         with GatewayClient(target, self.directory, server_name=server_name, timeout=timeout) as client:
             with self.assertRaises(GatewayError) as raised:
-                # A client that retried a permanent fault would not return before the test times out.
-                client.register("10.0.0.1", 5000, patience=0 if is_transient else 86_400)
-        for word in (target, *words):
-            self.assertIn(str(word), str(raised.exception))
+                # The client must not retry a permanent failure. For such a failure, allow retries for a whole day, so
+                # that the test hangs and fails if the client does retry.
+                client.register("10.0.0.1", 5000, timeout=0 if is_transient else 86_400)
+        for fragment in (target, *fragments):
+            self.assertIn(str(fragment), str(raised.exception))
         self.assertIs(is_transient, raised.exception.is_transient, str(raised.exception))
-        self.assertIsNot(is_transient, raised.exception.needs_mending, str(raised.exception))
+        self.assertIsNot(is_transient, raised.exception.needs_intervention, str(raised.exception))
 
-    def take(self, directory):
-        """Has the node use another one's certificate and token."""
+    def use_credentials(self, directory):
+        """Replaces the node's certificate, key and token with those in the given directory."""
         for name in ("cert.pem", "key.pem", "token.jwt"):
             shutil.copy(directory / name, self.directory / name)
 
-    def test_the_gateway_is_of_another_ca(self):
-        shutil.copy(self.others.certs / "gateway" / "ca.pem", self.directory / "ca.pem")
-        self.fails(PERMANENT, "shows a certificate of CA '", f"{self.directory / 'ca.pem'} does not hold that CA")
+    def test_untrusted_gateway_certificate_is_permanent(self):
+        shutil.copy(self.untrusted.certs / "gateway" / "ca.pem", self.directory / "ca.pem")
+        ca_file = self.directory / "ca.pem"
+        self.assert_fails(PERMANENT, "presented a certificate issued by CA '", f"{ca_file} does not contain that CA")
 
-    def test_the_gateway_has_another_name(self):
-        self.fails(PERMANENT, "certificate for another name than gateway.example", server_name="gateway.example")
+    def test_host_name_mismatch_is_permanent(self):
+        self.assert_fails(
+            PERMANENT, "is not valid for the name gateway.example", server_name="gateway.example"
+        )
 
-    def test_the_nodes_certificate_is_of_another_ca(self):
-        self.take(self.others.node(1, "t0"))
-        self.fails(PERMANENT, f"refuses {self.certificate}")
+    def test_untrusted_client_certificate_is_permanent(self):
+        self.use_credentials(self.untrusted.node(1, "t0"))
+        self.assert_fails(PERMANENT, f"refuses {self.certificate}")
 
-    def test_the_namespace_is_not_served(self):
-        self.take(self.others.node(1, "beta"))
-        self.fails(PERMANENT, f"refuses {self.certificate}")
+    def test_unknown_namespace_is_permanent(self):
+        self.use_credentials(self.untrusted.node(1, "beta"))
+        self.assert_fails(PERMANENT, f"refuses {self.certificate}")
 
     @needs("openssl", "openssl")
-    def test_the_certificate_is_revoked(self):
+    def test_revoked_certificate_is_permanent(self):
         gateway = self.shared()
         connected = self.client(1, gateway.target)
         connected.stats()
@@ -73,61 +80,62 @@ class FaultTest(GatewayCase):
         configuration.write_text(configuration.read_text().replace(bundle, f"{bundle}    crl: {work}/crl.pem\n"))
         gateway.reload()
         eventually(lambda: _is_refused(connected), "the gateway has loaded the revocation list")
-        self.fails(PERMANENT, f"refuses {self.certificate}", "revoked")
+        self.assert_fails(PERMANENT, f"refuses {self.certificate}", "revoked")
 
-    def test_the_port_is_the_consoles(self):
+    def test_connecting_to_the_console_port_is_permanent(self):
         gateway = self.shared()
         console = f"localhost:{gateway.console_port}"
-        self.fails(PERMANENT, f"this is the console; nodes connect to {gateway.target}", target=console)
+        hint = f"this is the web console's port; nodes must connect to {gateway.target}"
+        self.assert_fails(PERMANENT, hint, target=console)
 
-    def test_the_port_is_not_tls(self):
-        with _Plain(b"HTTP/1.1 400 Bad Request\r\n\r\n") as port:
-            self.fails(PERMANENT, "does not speak TLS", target=f"localhost:{port}")
+    def test_plaintext_port_is_permanent(self):
+        with _PlaintextServer(b"HTTP/1.1 400 Bad Request\r\n\r\n") as port:
+            self.assert_fails(PERMANENT, "does not speak TLS", target=f"localhost:{port}")
 
-    def test_nothing_listens(self):
+    def test_connection_refused_is_transient(self):
         with socket.socket() as held:
             held.bind(("127.0.0.1", 0))
-            self.fails(TRANSIENT, "nothing listens", target=f"127.0.0.1:{held.getsockname()[1]}")
+            self.assert_fails(TRANSIENT, "connection refused", target=f"127.0.0.1:{held.getsockname()[1]}")
 
-    def test_whatever_listens_says_nothing(self):
+    def test_unresponsive_server_is_transient(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             target = f"127.0.0.1:{silent.getsockname()[1]}"
-            self.fails(TRANSIENT, "nothing has answered there yet", target=target, timeout=1)
+            self.assert_fails(TRANSIENT, "did not respond in time", target=target, timeout=1)
 
-    def test_the_name_is_not_known(self):
-        self.fails(TRANSIENT, "the name nowhere.invalid is not known", target="nowhere.invalid:8090")
+    def test_unresolvable_host_is_transient(self):
+        self.assert_fails(TRANSIENT, "the host name nowhere.invalid cannot be resolved", target="nowhere.invalid:8090")
 
-    def test_the_token_is_another_nodes(self):
+    def test_token_of_another_node_is_permanent(self):
         shutil.copy(self.node(2) / "token.jwt", self.token)
-        self.fails(PERMANENT, "UNAUTHENTICATED (TOKEN_FOREIGN)", "(expected: spiffe://", self.token)
+        self.assert_fails(PERMANENT, "UNAUTHENTICATED (TOKEN_INVALID)", "(expected: spiffe://", self.token)
 
-    def test_a_node_id_that_is_not_the_certificates(self):
+    def test_removing_another_node_is_denied(self):
         with self.assertRaisesRegex(GatewayError, "PERMISSION_DENIED") as raised:
             self.client(1, self.shared().target).remove(2)
-        self.assertTrue(raised.exception.needs_mending)
+        self.assertTrue(raised.exception.needs_intervention)
 
-    def test_a_bad_field_is_named(self):
+    def test_invalid_argument_error_names_the_field(self):
         with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*port") as raised:
             self.client(1, self.shared().target).register("10.0.0.1", 70000)
-        self.assertTrue(raised.exception.needs_mending)
+        self.assertTrue(raised.exception.needs_intervention)
 
-    def test_a_fault_of_a_session_is_told_once_and_tried_again_when_a_file_changes(self):
+    def test_permanent_session_failure_is_reported_once_and_retried_when_a_file_changes(self):
         relay = self.relay(self.shared())
-        heard = Heard()
-        session = self.client_of(self.directory, relay.target).register("10.0.0.1", 5000, listener=heard)
+        listener = RecordingListener()
+        session = self.client_of(self.directory, relay.target).register("10.0.0.1", 5000, listener=listener)
         session.heartbeat_interval = 0.1
-        authorities = self.directory / "ca.pem"
-        good = authorities.read_bytes()
-        shutil.copy(self.others.certs / "gateway" / "ca.pem", authorities)
-        eventually(lambda: len(heard.events) == 2, "the fault is told")
-        self.assertIn(f"{authorities} does not hold that CA", heard.events[1])
+        ca_file = self.directory / "ca.pem"
+        good = ca_file.read_bytes()
+        shutil.copy(self.untrusted.certs / "gateway" / "ca.pem", ca_file)
+        eventually(lambda: len(listener.events) == 2, "the listener is notified of the failure")
+        self.assertIn(f"{ca_file} does not contain that CA", listener.events[1])
         attempts = relay.accepted
         other = self.client(2, self.shared().target).register("10.0.0.2", 5000)
         other.heartbeat_interval = 0.1
         await_heartbeats(other, 10)
-        self.assertEqual((attempts, 2), (relay.accepted, len(heard.events)), "it is not tried at an outage's pace")
-        authorities.write_bytes(good)
-        eventually(lambda: heard.events[-1] == "back", "the session goes on")
+        self.assertEqual((attempts, 2), (relay.accepted, len(listener.events)), "no retry during the long backoff")
+        ca_file.write_bytes(good)
+        eventually(lambda: listener.events[-1] == "restored", "the session recovers")
         self.assertIs(SessionState.REGISTERED, session.state)
 
 
@@ -139,11 +147,11 @@ def _is_refused(client):
     return False
 
 
-class _Plain:
-    """A server that answers whatever it hears with these bytes."""
+class _PlaintextServer:
+    """A plaintext TCP server that responds to any input with fixed bytes."""
 
-    def __init__(self, answer):
-        self._answer = answer
+    def __init__(self, response):
+        self._response = response
 
     def __enter__(self):
         self._listener = socket.create_server(("127.0.0.1", 0))
@@ -159,9 +167,9 @@ class _Plain:
                 return
             with connection:
                 connection.recv(4096)
-                connection.sendall(self._answer)
+                connection.sendall(self._response)
 
     def __exit__(self, *_):
-        self._listener.shutdown(socket.SHUT_RDWR)  # which ends accept()
+        self._listener.shutdown(socket.SHUT_RDWR)  # This unblocks accept().
         self._listener.close()
         self._thread.join()

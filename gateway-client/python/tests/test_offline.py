@@ -1,4 +1,4 @@
-"""What needs no gateway: addresses, their order, and the files with credentials."""
+"""Tests that need no gateway: address parsing, target order and credential files."""
 
 import base64
 import os
@@ -8,9 +8,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import foreign_files, needs
+from harness import untrusted_files, needs
 from rollcall import Credentials, CredentialsError, GatewayClient
-from rollcall._connections import address, canonical, preference
+from rollcall._connections import address, canonical, preference_order
 from rollcall._credentials import Token
 
 
@@ -21,7 +21,7 @@ class AddressTest(unittest.TestCase):
         self.assertEqual(("::1", 9000), address("[::1]:9000"))
         self.assertEqual(("::1", 8090), address("[::1]"))
 
-    def test_texts_that_are_none_are_refused(self):
+    def test_malformed_addresses_are_refused(self):
         for text in ("", ":8090", "a:", "a:0", "a:65536", "a:b", "[::1]x", "a:+1"):
             with self.subTest(text), self.assertRaisesRegex(ValueError, "expected: host:port"):
                 address(text)
@@ -31,31 +31,31 @@ class PreferenceTest(unittest.TestCase):
     TARGETS = ["a:1", "b:1", "c:1", "d:1"]
 
     def test_the_order_is_the_same_in_every_client(self):
-        """The Java client's test has the same table."""
+        """Verifies the order in which three nodes try the addresses. The Java client's test expects the same order."""
         targets = [canonical(text) for text in ("a.example", "b.example", "[fd00::7]:9000")]
         a, b, c = targets
         for node, expected in ((1, [b, a, c]), (2, [c, b, a]), (3, [a, c, b])):
-            self.assertEqual(expected, preference(targets, f"spiffe://rollcall.dev/ns/alpha/node/{node}"))
+            self.assertEqual(expected, preference_order(targets, f"spiffe://rollcall.dev/ns/alpha/node/{node}"))
 
     def test_nodes_spread_over_the_targets(self):
-        first = [preference(self.TARGETS, f"node {number}")[0] for number in range(1000)]
+        first = [preference_order(self.TARGETS, f"node {number}")[0] for number in range(1000)]
         for target in self.TARGETS:
             self.assertGreater(first.count(target), 190, target)
 
-    def test_the_nodes_of_a_lost_target_spread_over_the_others(self):
-        orders = [preference(self.TARGETS, f"node {number}") for number in range(1000)]
+    def test_nodes_of_a_failed_target_spread_over_the_remaining_targets(self):
+        orders = [preference_order(self.TARGETS, f"node {number}") for number in range(1000)]
         second = [order[1] for order in orders if order[0] == "a:1"]
         for target in self.TARGETS[1:]:
             self.assertGreater(second.count(target), len(second) * 0.2, target)
 
     def test_the_order_in_which_targets_are_given_does_not_matter(self):
-        self.assertEqual(preference(self.TARGETS, "x"), preference(self.TARGETS[::-1], "x"))
+        self.assertEqual(preference_order(self.TARGETS, "x"), preference_order(self.TARGETS[::-1], "x"))
 
 
 class CredentialsTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.files = foreign_files()
+        cls.files = untrusted_files()
 
     def setUp(self):
         self.directory = self.files.copy_of_node(1, self.id().rpartition(".")[2])
@@ -63,77 +63,80 @@ class CredentialsTest(unittest.TestCase):
     def client(self):
         return GatewayClient("localhost:1", self.directory)
 
-    def refused(self, *words):
+    def assert_refused(self, *fragments):
         with self.assertRaises(CredentialsError) as raised:
             self.client()
-        for word in words:
-            self.assertIn(word, str(raised.exception))
+        for fragment in fragments:
+            self.assertIn(fragment, str(raised.exception))
 
     def test_identity(self):
         with self.client() as client:
             self.assertEqual(("alpha", 1), (client.namespace, client.node_id))
 
-    def test_development_directories_need_no_ca_of_their_own(self):
+    def test_development_directory_falls_back_to_the_shared_ca(self):
         with GatewayClient("localhost:1", self.files.node(2, "beta")) as client:
             self.assertEqual(("beta", 2), (client.namespace, client.node_id))
 
-    def test_a_line_break_after_the_token_is_no_part_of_it(self):
+    def test_trailing_newline_in_the_token_file_is_ignored(self):
         token = self.directory / "token.jwt"
         token.write_text(token.read_text().strip() + "\r\n")
         with self.client():
             pass
 
-    def test_a_half_written_token_leaves_the_one_before(self):
+    def test_partly_written_token_file_keeps_the_previous_token(self):
         token = Token(self.directory / "token.jwt")
         before = token.header()
         (self.directory / "token.jwt").write_text(before[1][7:40])
         self.assertEqual(before, token.header())
 
-    def test_a_token_that_has_ended_is_named(self):
+    def test_expired_token_is_refused(self):
         claims = base64.urlsafe_b64encode(b'{"exp": 1577923200}').decode().rstrip("=")
         (self.directory / "token.jwt").write_text(f"e30.{claims}.e30")
-        self.refused("token.jwt ended at 2020-01-02 00:00:00 UTC", "write a new token")
+        self.assert_refused("token.jwt expired at 2020-01-02 00:00:00 UTC", "replace it with a new one")
 
-    def test_a_token_that_no_gateway_reads_is_refused(self):
+    def test_oversized_token_is_refused(self):
         (self.directory / "token.jwt").write_text(f"e30.{'e30' * 1400}.e30")
-        self.refused("token.jwt has a token of 4208 characters", "at most 4096")
+        self.assert_refused("token.jwt has a token of 4208 characters", "at most 4096")
 
-    def test_a_missing_file_is_named(self):
+    def test_error_names_a_missing_file(self):
         for name in ("cert.pem", "key.pem", "token.jwt"):
             with self.subTest(name):
-                os.rename(self.directory / name, self.directory / "away")
-                self.refused(str(self.directory / name), "No such file")
-                os.rename(self.directory / "away", self.directory / name)
+                os.rename(self.directory / name, self.directory / "moved")
+                self.assert_refused(str(self.directory / name), "No such file")
+                os.rename(self.directory / "moved", self.directory / name)
 
-    def test_a_file_that_holds_something_else_is_named(self):
+    def test_error_names_a_file_with_invalid_content(self):
         for name, expected in (
-            ("cert.pem", "no certificate"),
-            ("ca.pem", "no certificate"),
-            ("key.pem", "is not the key of"),
-            ("token.jwt", "no token"),
+            ("cert.pem", "does not contain a certificate"),
+            ("ca.pem", "does not contain a certificate"),
+            ("key.pem", "does not match"),
+            ("token.jwt", "does not contain a token"),
         ):
             with self.subTest(name):
-                kept = (self.directory / name).read_bytes()
-                (self.directory / name).write_text("nothing of the kind")
-                self.refused(str(self.directory / name), expected)
-                (self.directory / name).write_bytes(kept)
+                original = (self.directory / name).read_bytes()
+                (self.directory / name).write_text("invalid content")
+                self.assert_refused(str(self.directory / name), expected)
+                (self.directory / name).write_bytes(original)
 
     def test_the_key_of_another_certificate_is_refused(self):
         shutil.copy(self.files.node(2) / "key.pem", self.directory / "key.pem")
-        self.refused("key.pem is not the key of")
+        self.assert_refused("key.pem does not match")
 
     @needs("openssl", "openssl")
-    def test_a_certificate_that_has_ended_is_refused_before_anything_is_dialled(self):
-        self.certificate("spiffe://rollcall.dev/ns/alpha/node/1", "20200102000000Z")
-        self.refused("cert.pem ended at 2020-01-02 00:00:00 UTC", "write a new one")
+    def test_expired_certificate_is_refused_before_connecting(self):
+        self.write_certificate("spiffe://rollcall.dev/ns/alpha/node/1", "20200102000000Z")
+        self.assert_refused("cert.pem expired at 2020-01-02 00:00:00 UTC", "replace it with a new one")
 
     @needs("openssl", "openssl")
     def test_a_certificate_without_a_spiffe_id_is_refused(self):
-        self.certificate("https://node.example/", "20990101000000Z")
-        self.refused("cert.pem names https://node.example/", "spiffe://DOMAIN/ns/NAMESPACE/node/ID")
+        self.write_certificate("https://node.example/", "20990101000000Z")
+        self.assert_refused(
+            "cert.pem has no valid SPIFFE ID among its URI SANs: https://node.example/",
+            "spiffe://DOMAIN/ns/NAMESPACE/node/ID",
+        )
 
-    def certificate(self, uri, ends):
-        """Signs a certificate for the node's key by itself, with an end of its own, which only "openssl ca" does."""
+    def write_certificate(self, uri, not_after):
+        """Self-signs a certificate for the node's key. Uses "openssl ca", which can set an arbitrary expiry date."""
         work = Path(tempfile.mkdtemp(dir=self.files.directory))
         (work / "index.txt").touch()
         (work / "ca.cnf").write_text(
@@ -145,11 +148,12 @@ class CredentialsTest(unittest.TestCase):
         for command in (
             ["req", "-new", "-key", key, "-subj", "/CN=test", "-out", f"{work}/request.pem"],
             ["ca", "-batch", "-selfsign", "-config", f"{work}/ca.cnf", "-keyfile", key, "-in", f"{work}/request.pem"]
-            + ["-startdate", "20200101000000Z", "-enddate", ends, "-notext", "-out", str(self.directory / "cert.pem")],
+            + ["-startdate", "20200101000000Z", "-enddate", not_after]
+            + ["-notext", "-out", str(self.directory / "cert.pem")],
         ):
             subprocess.run(["openssl", *command], check=True, capture_output=True)
 
-    def test_paths_may_be_given_one_by_one(self):
+    def test_paths_can_be_given_individually(self):
         files = Credentials(
             self.directory / "cert.pem",
             self.directory / "key.pem",

@@ -1,4 +1,8 @@
-"""A project outside this checkout, made by following a README alone, joins, watches and leaves: Python, Node.js, Go."""
+"""Tests the instructions for writing a client in Python, Node.js and Go.
+
+Each test builds a project from only the code blocks in the documentation, and verifies that the resulting program can
+register a node, watch the namespace and deregister.
+"""
 
 import re
 import signal
@@ -11,14 +15,15 @@ from pathlib import Path
 from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, needs
 
 CLIENTS = ROOT / "gateway-client"
+CLIENT_GUIDE = ROOT / "docs" / "guides" / "writing-a-client.md"
 GO_PACKAGES = "golang-github-golang-protobuf-1-5-dev golang-google-grpc-dev golang-go protoc-gen-go protoc-gen-go-grpc"
-# As each language writes a list.
-ALONE = r"members: \[?1\]?; leader: 1"
-TOGETHER = r"members: \[?1,? ?2\]?; leader: 1"
+# The example programs print the member list in slightly different formats. These patterns match every format.
+ONE_MEMBER = r"members: \[?1\]?; leader: 1"
+TWO_MEMBERS = r"members: \[?1,? ?2\]?; leader: 1"
 
 
-def blocks(readme, heading):
-    """Returns the texts of the code blocks under a heading."""
+def code_blocks(readme, heading):
+    """Returns the contents of the code blocks under a heading."""
     section = re.split(r"^## ", readme.read_text(), flags=re.MULTILINE)
     (text,) = (part for part in section if part.startswith(f"{heading}\n"))
     return re.findall(r"^```\w*\n(.*?)^```$", text, flags=re.MULTILINE | re.DOTALL)
@@ -30,16 +35,19 @@ class OutsideProjectTest(GatewayCase):
         self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
         for name in ("gateway-client", "proto"):
             (self.directory / name).symlink_to(ROOT / name)
-        # What the READMEs call dev-certs/alpha are the credentials of this test.
+        # The README examples read credentials from dev-certs/alpha, so link that path to this test's credentials.
         (self.directory / "dev-certs").mkdir()
         (self.directory / "dev-certs" / "gateway").symlink_to(self.files.certs / "gateway")
         (self.directory / "dev-certs" / "alpha").symlink_to(self.files.certs / self.namespace)
 
-    def run_in_it(self, commands):
+    def run_in_project(self, commands):
         subprocess.run(["bash", "-euc", commands], cwd=self.directory, check=True, stdout=subprocess.DEVNULL)
 
-    def joins_watches_and_leaves(self, commands):
-        """The last of the commands is a node 1 that runs until it is interrupted."""
+    def assert_joins_watches_and_leaves(self, commands):
+        """Runs an example's shell commands, and asserts that its node joins, sees membership changes, and leaves.
+
+        The last command must start node 1 and keep running until it is interrupted.
+        """
         gateway = self.shared()
         relay = self.relay(gateway)
         *before, last = commands.strip().replace("localhost:8090", relay.target).splitlines()
@@ -50,41 +58,41 @@ class OutsideProjectTest(GatewayCase):
         lines = []
         reader = threading.Thread(target=lambda: lines.extend(node.stdout))
         reader.start()
-        for end in (node.stdout.close, reader.join, node.wait, node.kill):  # the last one first
-            self.addCleanup(end)
+        for cleanup in (node.stdout.close, reader.join, node.wait, node.kill):  # Cleanups run in reverse order.
+            self.addCleanup(cleanup)
 
-        def says(expected):
+        def await_line(expected):
             eventually(lambda: any(re.match(expected, line) for line in lines), f"{expected} in {lines}")
 
-        says("node 1 founds the cluster")
-        says(ALONE)
+        await_line("node 1 bootstraps the cluster")
+        await_line(ONE_MEMBER)
         relay.cut()
-        relay.mend()  # the node goes on, and so does its watch
+        relay.restore()  # The node's session and watch must survive the lost connection.
         with self.client(2, gateway.target).register("10.0.0.2", 5000) as other:
-            self.assertEqual([1], [one.id for one in other.members])
-            says(TOGETHER)
-        eventually(lambda: re.match(ALONE, lines[-1]), "the other one has left")
+            self.assertEqual([1], [member.id for member in other.members])
+            await_line(TWO_MEMBERS)
+        eventually(lambda: re.match(ONE_MEMBER, lines[-1]), "node 2 has left")
         operator = self.operator(gateway)
-        self.assertEqual(1, operator.reset_bootstrap("a trial", force=True).epoch - other.registration.at.epoch)
-        eventually(lambda: operator.stats().bootstrap_initiated, "it is told to found the next cluster")
+        self.assertEqual(1, operator.reset_bootstrap("test", force=True).epoch - other.registration.revision.epoch)
+        eventually(lambda: operator.stats().bootstrap_initiated, "node 1 gets the next bootstrap grant")
         node.send_signal(signal.SIGINT)
         node.wait(TIMEOUT)
-        self.assertEqual([], operator.nodes(), "it has left, and did not just expire")
+        self.assertEqual([], operator.nodes(), "the node deregistered instead of expiring")
 
     def test_python(self):
-        """The environment of these tests was made by README's own commands; see scripts/test."""
-        (program,) = blocks(CLIENTS / "python" / "README.md", "Use")
+        """Runs the README's example. There is no build step, because scripts/test has installed the client."""
+        (program,) = code_blocks(CLIENTS / "python" / "README.md", "Use")
         (self.directory / "join.py").write_text(program)
-        self.joins_watches_and_leaves(f"{sys.executable} join.py localhost:8090 dev-certs/alpha/node-1")
+        self.assert_joins_watches_and_leaves(f"{sys.executable} join.py localhost:8090 dev-certs/alpha/node-1")
 
     @needs("nodejs npm", "node", "npm")
     def test_node(self):
-        make, run = blocks(CLIENTS / "README.md", "Node.js")
-        self.run_in_it(make)
-        self.joins_watches_and_leaves(run)
+        build, run = code_blocks(CLIENT_GUIDE, "Node.js")
+        self.run_in_project(build)
+        self.assert_joins_watches_and_leaves(run)
 
     @needs(GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc")
     def test_go(self):
-        _, make, run = blocks(CLIENTS / "README.md", "Go")
-        self.run_in_it(make)
-        self.joins_watches_and_leaves(run)
+        _, build, run = code_blocks(CLIENT_GUIDE, "Go")
+        self.run_in_project(build)
+        self.assert_joins_watches_and_leaves(run)

@@ -1,13 +1,13 @@
-"""A watch tells each change once, whatever happens to the gateway."""
+"""Tests that a watch delivers each change exactly once, across gateway restarts and loss of state."""
 
 import threading
 
 from harness import SHORT_LEASES, GatewayCase, eventually, within
-from test_sessions import Heard
+from test_sessions import RecordingListener
 
 
 class WatchTest(GatewayCase):
-    def follow(self, client, changes):
+    def start_watch(self, client, changes):
         watch = client.watch()
         thread = threading.Thread(target=lambda: changes.extend(watch), daemon=True)
         thread.start()
@@ -15,36 +15,36 @@ class WatchTest(GatewayCase):
         self.addCleanup(watch.close)
         return watch
 
-    def test_a_watch_tells_each_change_once_also_across_a_restart(self):
+    def test_watch_delivers_each_change_once_across_a_restart(self):
         gateway = self.shared()
-        heard = Heard()
+        listener = RecordingListener()
         changes = []
-        watch = self.follow(self.client(3, gateway.target), changes)
+        watch = self.start_watch(self.client(3, gateway.target), changes)
         eventually(lambda: watch.view, "the snapshot")
-        one = self.client(1, gateway.target).register("10.0.0.1", 5000, listener=heard)
-        one.report_leader(1, 3)
+        session = self.client(1, gateway.target).register("10.0.0.1", 5000, listener=listener)
+        session.report_leader(1, 3)
         eventually(lambda: watch.view.leader_id == 1, "the leader")
         with self.killed(gateway):
-            eventually(lambda: watch.trouble and one.disconnected_since, "the outage is noticed")
-            self.assertEqual(1, watch.view.leader_id, "the last view stays")
-        eventually(lambda: one.disconnected_since is None, "the session has its gateway again")
-        self.assertEqual(1, heard.events.count("registered"), heard.events)
+            eventually(lambda: watch.disconnect_reason and session.disconnected_since, "the outage is noticed")
+            self.assertEqual(1, watch.view.leader_id, "the last view remains readable")
+        eventually(lambda: session.disconnected_since is None, "the session has reconnected")
+        self.assertEqual(1, listener.events.count("registered"), listener.events)
         self.client(2, gateway.target).register("10.0.0.2", 5000)
         eventually(lambda: 2 in watch.view.nodes, "the node that joined after the restart")
-        self.assertIsNone(watch.trouble)
+        self.assertIsNone(watch.disconnect_reason)
         self.assertEqual(1, [change.kind for change in changes].count("snapshot"))
-        revisions = [change.view.at.number for change in changes]
+        revisions = [change.view.revision.number for change in changes]
         self.assertEqual(list(range(revisions[0], revisions[0] + len(revisions))), revisions)
         self.assertLess(watch.view.age, within(5))
 
-    def test_a_watch_of_a_gateway_that_forgot_everything_takes_a_new_snapshot(self):
+    def test_watch_gets_a_new_snapshot_after_the_gateway_loses_its_state(self):
         gateway = self.shared()
         relay = self.relay(gateway)
         changes = []
-        watch = self.follow(self.client(3, relay.target), changes)
+        watch = self.start_watch(self.client(3, relay.target), changes)
         self.client(1, gateway.target).register("10.0.0.1", 5000)
         eventually(lambda: watch.view and 1 in watch.view.nodes, "the node")
-        registry = watch.view.at.registry_id
+        registry = watch.view.revision.registry_id
         relay.switch_to(self.shared(SHORT_LEASES))
-        eventually(lambda: changes[-1].view.at.registry_id != registry, "the new registry")
+        eventually(lambda: changes[-1].view.revision.registry_id != registry, "the new registry")
         self.assertEqual(2, [change.kind for change in changes].count("snapshot"))

@@ -5,7 +5,7 @@
 <h1>${name}</h1>
 <p><a href="/accounts">All accounts</a></p>
 @if(model.isLastManager())
-    <p class="muted" data-testid="last">This is the only account that manages the others, so it can be neither limited nor removed.</p>
+    <p class="muted" data-testid="last">This is the last account that can manage accounts, so it cannot be demoted or removed.</p>
 @endif
 <section class="card narrow">
     <h2>Role and namespaces</h2>
@@ -15,21 +15,21 @@
     <form class="form" method="post" action="/accounts/${name}/access">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         @template.part.access(access = model.access())
-        <button class="button primary" type="submit" disabled="${model.isLastManager()}">Change</button>
+        <button class="button primary" type="submit" disabled="${model.isLastManager()}">Save</button>
     </form>
-    <p class="small">${name} is signed out everywhere and has to sign in again.</p>
+    <p class="small">When you save, ${name} is signed out of all sessions.</p>
 </section>
 <section class="card narrow">
-    <h2>Reset the password</h2>
-    <p>${name} gets a one-time password, and is signed out everywhere. The present password no longer works.</p>
+    <h2>Reset password</h2>
+    <p>${name} gets a one-time password and is signed out of all sessions. The current password stops working.</p>
     <form method="post" action="/accounts/${name}/password">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <button class="button" type="submit">Reset password</button>
     </form>
 </section>
 <section class="card narrow">
-    <h2>Remove the account</h2>
-    <p>${name} is signed out everywhere and cannot sign in again. API tokens that ${name} created stay valid.</p>
+    <h2>Remove account</h2>
+    <p>${name} is signed out of all sessions and cannot sign in again. API tokens that ${name} created stay valid.</p>
     <form method="post" action="/accounts/${name}/remove">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <button class="button" type="submit" disabled="${model.isLastManager()}">Remove ${name}</button>

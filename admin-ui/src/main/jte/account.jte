@@ -5,13 +5,13 @@
 <section class="card narrow">
     <h2>Signed in as</h2>
     <p class="wrap"><strong>${model.user()}</strong>, <span data-testid="access">${model.access()}</span></p>
-    @if(model.managesAccounts())
-        <p>You manage <a href="/accounts">accounts</a> and <a href="/tokens">API tokens</a>.</p>
+    @if(model.canManageAccounts())
+        <p>You can manage <a href="/accounts">accounts</a> and <a href="/tokens">API tokens</a>.</p>
     @endif
 </section>
 @if(model.hasPassword())
 <section class="card narrow">
-    <h2>Change your password</h2>
+    <h2>Change password</h2>
     @if(!model.refusal().isEmpty())
         <p class="refusal" role="alert">${model.refusal()}</p>
     @endif
@@ -20,10 +20,10 @@
         <input class="sr" name="username" value="${model.user()}" autocomplete="username" tabindex="-1" aria-hidden="true" readonly>
         <label for="password">Current password</label>
         <input id="password" name="password" type="password" autocomplete="current-password" maxlength="200" required>
-        @template.part.newpassword(shortest = model.shortest())
+        @template.part.newpassword(minLength = model.minPasswordLength())
         <button class="button primary" type="submit">Change password</button>
     </form>
-    <p class="small">Your other browsers will have to sign in again.</p>
+    <p class="small">Changing your password signs you out of your other sessions.</p>
 </section>
 @endif
 </div>

@@ -3,19 +3,19 @@
 <div class="page">
 <h1>Accounts</h1>
 @if(model.issued() != null)
-    @template.part.issued(issued = model.issued(), what = "One-time password of", then = "It must be changed at the first sign-in.")
+    @template.part.issued(issued = model.issued(), title = "One-time password for", note = "The user must change it at the first sign-in.")
 @endif
 <div class="split">
     <section class="card" aria-labelledby="h-accounts">
-        <h2 id="h-accounts">Who may sign in</h2>
+        <h2 id="h-accounts">Users</h2>
         <table class="table stack">
             <thead><tr><th scope="col">User</th><th scope="col">Access</th><th scope="col">Password</th></tr></thead>
             <tbody>
-            @for(var one : model.accounts())
-                <tr data-user="${one.name()}">
-                    <th scope="row" class="wrap"><a href="/accounts/${one.name()}">${one.name()}</a>@if(one.name().equals(model.user())) <span class="tag">you</span>@endif</th>
-                    <td data-label="Access" class="wrap">${one.access().words()}</td>
-                    <td data-label="Password">@if(one.hasOneTimePassword())one-time, not changed yet@else<span class="muted">their own</span>@endif</td>
+            @for(var account : model.accounts())
+                <tr data-user="${account.name()}">
+                    <th scope="row" class="wrap"><a href="/accounts/${account.name()}">${account.name()}</a>@if(account.name().equals(model.user())) <span class="tag">you</span>@endif</th>
+                    <td data-label="Access" class="wrap">${account.access().describe()}</td>
+                    <td data-label="Password">@if(account.hasOneTimePassword())one-time password@else<span class="muted">set by user</span>@endif</td>
                 </tr>
             @endfor
             </tbody>
@@ -33,9 +33,8 @@
             @template.part.access(access = model.access())
             <button class="button primary" type="submit">Add account</button>
         </form>
-        <p class="small">You then get a one-time password for them.</p>
+        <p class="small">A one-time password is generated for the new user.</p>
     </section>
 </div>
-<p class="foot">A viewer only looks. An operator also acts on nodes. An administrator also blocks certificates and, with all namespaces, changes quotas and manages accounts and <a href="/tokens">API tokens</a>.</p>
-@template.part.same(gateway = model.gateway(), json = "/api/v1/accounts")
+<p class="foot">Viewers have read-only access. Operators can also remove nodes and reset a namespace's bootstrap state. Administrators can also block certificates. Administrators of all namespaces can change quotas and manage accounts and <a href="/tokens">API tokens</a>.</p>
 </div>

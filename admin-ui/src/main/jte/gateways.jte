@@ -5,26 +5,25 @@
 <div class="page">
 <h1>Gateways</h1>
 <section class="card" aria-labelledby="h-gateways" data-testid="gateways">
-    <h2 id="h-gateways">Sharing one registry</h2>
-    <p>For each namespace, one gateway decides about changes and leases. The others follow what it commits, answer reads and watches, and take over when it falls silent. Behind: changes in etcd that a gateway has yet to follow.</p>
-    @if(model.store().undecided() > 0)<p class="sign warning"><span aria-hidden="true">△</span> For ${Formats.count(model.store().undecided(), "namespace", "namespaces")} none decides at the moment: changes wait until one takes over.</p>@endif
-    @if(!model.store().note().isEmpty())<p class="sign warning"><span aria-hidden="true">△</span> ${model.store().note()}.</p>@endif
+    <h2 id="h-gateways">Gateway cluster</h2>
+    <p class="muted">Each namespace is owned by one gateway, which handles the namespace's writes and leases. The other gateways replicate the owner's changes, serve reads and watches, and take over if the owner fails. Lag is the number of etcd changes that a gateway has not applied yet.</p>
+    @if(model.cluster().unownedNamespaces() > 0)<p class="sign warning"><span aria-hidden="true">△</span> ${Formats.count(model.cluster().unownedNamespaces(), "namespace has", "namespaces have")} no owner. Writes wait until a gateway takes over.</p>@endif
+    @if(!model.cluster().note().isEmpty())<p class="sign warning"><span aria-hidden="true">△</span> ${model.cluster().note()}.</p>@endif
     <table class="table stack">
-        <thead><tr><th scope="col">Nodes connect to</th><th scope="col" class="right">Decides for</th><th scope="col">Console</th><th scope="col">Version</th><th scope="col" class="right">Runs for</th><th scope="col" class="right">Behind</th><th scope="col" class="right">Last sign of life</th></tr></thead>
+        <thead><tr><th scope="col">Address</th><th scope="col" class="right">Owns</th><th scope="col">Console</th><th scope="col">Version</th><th scope="col" class="right">Uptime</th><th scope="col" class="right">Lag</th><th scope="col" class="right">Last seen</th></tr></thead>
         <tbody>
-        @for(var one : model.gateways())
-        <tr data-gateway="${one.id()}">
-<th scope="row"><code>${one.nodes()}</code>@if(one.isThis()) <span class="muted">this one</span>@endif</th>
-<td data-label="Decides for" class="right num">${Formats.count(one.decidesFor(), "namespace", "namespaces")}</td>
-<td data-label="Console"><a href="${one.console()}/">${one.console()}</a></td>
-<td data-label="Version">${one.version()}</td>
-<td data-label="Runs for" class="right num"><time datetime="${one.since().toString()}" title="${Formats.moment(one.since())}">${Formats.duration(Duration.between(one.since(), model.now()))}</time></td>
-<td data-label="Behind" class="right num">${Formats.number(one.behind())}</td>
-<td data-label="Last sign of life" class="right num"><time datetime="${one.toldAt().toString()}" title="${Formats.moment(one.toldAt())}">${Formats.duration(Duration.between(one.toldAt(), model.now()))}</time></td>
+        @for(var member : model.gateways())
+        <tr data-gateway="${member.id()}">
+<th scope="row"><code>${member.nodeAddress()}</code>@if(member.isSelf()) <span class="muted">this gateway</span>@endif</th>
+<td data-label="Owns" class="right num">${Formats.count(member.ownedNamespaces(), "namespace", "namespaces")}</td>
+<td data-label="Console"><a href="${member.consoleUrl()}/">${member.consoleUrl()}</a></td>
+<td data-label="Version">${member.version()}</td>
+<td data-label="Uptime" class="right num"><time datetime="${member.startedAt().toString()}" title="${Formats.timestamp(member.startedAt())}">${Formats.duration(Duration.between(member.startedAt(), model.now()))}</time></td>
+<td data-label="Lag" class="right num">${Formats.number(member.lag())}</td>
+<td data-label="Last seen" class="right num">@template.part.ago(time = member.reportedAt(), now = model.now())</td>
         </tr>
         @endfor
         </tbody>
     </table>
 </section>
-@template.part.same(gateway = model.gateway(), json = "/api/v1/gateways")
 </div>

@@ -2,18 +2,20 @@
 @import io.rollcall.adminui.page.PageLayout
 @param PageLayout layout
 @param Content navigation
-@param Content revision
+@param Content revision = null
+@param Content api = null
 @param Content content
 <!DOCTYPE html>
 <html lang="en">
 <head>
     @template.part.head(title = layout.title(), assets = layout.assets())
     <script type="module" src="${layout.assets().path("keys.js")}"></script>
+    <script type="module" src="${layout.assets().path("copy.js")}"></script>
     @if(layout.live())
         <meta name="htmx-config" content='{"allowEval":false,"includeIndicatorStyles":false,"selfRequestsOnly":true,"historyCacheSize":0}'>
         <script src="${layout.assets().path("htmx.js")}" defer></script>
         <script type="module" src="${layout.assets().path("live.js")}"></script>
-        <script type="module" src="${layout.assets().path("pages.js")}"></script>
+        <script type="module" src="${layout.assets().path("filter.js")}"></script>
     @endif
     @if(layout.active().equals("overview") || layout.active().startsWith("ns:"))
         <script type="module" src="${layout.assets().path("fleet.js")}"></script>
@@ -29,26 +31,34 @@
 <div class="main">
     <div class="bar">
         <form class="search" role="search" action="/search">
-            <label class="sr" for="search">Search for a namespace, or for a node as namespace/id</label>
-            <input id="search" name="q" type="search" placeholder="Namespace, or namespace/node" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
+            <label class="sr" for="search">Search for a namespace or node. To find a node, enter namespace/id.</label>
+            <input id="search" name="q" type="search" placeholder="Namespace or namespace/node" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
             <kbd aria-hidden="true">/</kbd>
         </form>
         @if(layout.live())
-            <div class="pill" id="live" role="region" aria-label="Live updates" data-testid="live"><span class="dot" aria-hidden="true"></span><span><span id="live-state" role="status">Connecting</span><span class="revision"><span class="word">, revision</span> ${revision}</span></span></div>
+            <div class="pill" id="live" role="region" aria-label="Live updates" data-testid="live"><span class="dot" aria-hidden="true"></span><span><span id="live-state" role="status">Connecting</span><span class="revision">, revision ${revision}</span></span></div>
             <button class="button" id="pause" type="button" aria-pressed="false" aria-keyshortcuts="p" hidden>Pause</button>
         @endif
-        <details class="menu" id="menu">
+        <div class="menus" role="region" aria-label="API and account">
+        @if(api != null)
+        <details class="menu" id="api" name="menu">
+            <summary class="button">API</summary>
+            <div class="card">${api}</div>
+        </details>
+        @endif
+        <details class="menu" id="menu" name="menu">
             <summary class="button" data-testid="user">${layout.user()}</summary>
             <div class="card">
                 <a class="button" href="/account">Account</a>
                 <button class="button" id="theme" type="button" hidden>Theme: system</button>
-                <button class="button" id="show-help" type="button" hidden>Keys <kbd>?</kbd></button>
+                <button class="button" id="show-help" type="button" hidden>Shortcuts <kbd>?</kbd></button>
                 <form method="post" action="/signout">
                     <input type="hidden" name="csrf" value="${layout.csrf()}">
                     <button class="button" type="submit">Sign out</button>
                 </form>
             </div>
         </details>
+        </div>
     </div>
     <main id="content" tabindex="-1" data-page="${layout.active()}" data-events="${layout.events()}">
         ${content}

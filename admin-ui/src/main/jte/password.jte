@@ -2,7 +2,7 @@
 @param PasswordForm model
 <section class="card">
     <h1>Choose a password</h1>
-    <p class="muted">You signed in with a one-time password. Choose your own to go on.</p>
+    <p class="muted">You signed in with a one-time password. Choose a new password to continue.</p>
     @if(!model.refusal().isEmpty())
         <p class="refusal" role="alert">${model.refusal()}</p>
     @endif
@@ -11,7 +11,7 @@
         <input type="hidden" name="next" value="${model.next()}">
         <label for="user">User name</label>
         <input id="user" name="username" value="${model.user()}" autocomplete="username" readonly>
-        @template.part.newpassword(shortest = model.shortest())
+        @template.part.newpassword(minLength = model.minPasswordLength())
         <button class="button primary" type="submit">Set password</button>
     </form>
     <form method="post" action="/signout">

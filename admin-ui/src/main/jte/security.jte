@@ -2,51 +2,50 @@
 @import io.rollcall.adminui.page.CertificateLinks
 @import io.rollcall.adminui.page.Formats
 @import io.rollcall.adminui.security.SecurityModel
-@import java.time.Duration
 @param SecurityModel model
 <div class="page">
 <h1>Security</h1>
-<section class="card" aria-labelledby="h-lives" data-testid="lives">
-    <h2 id="h-lives">Certificates of the gateway and CAs of the namespaces</h2>
-    <table class="table lives">
-        <thead><tr><th scope="col">Of</th><th scope="col">Subject</th><th scope="col" class="line"><span class="sr">Life</span><span class="axis" aria-hidden="true"><span>today</span><span>${Formats.duration(model.lives().ahead())}</span></span></th><th scope="col" class="right">Ends in</th></tr></thead>
+<section class="card" aria-labelledby="h-certificates" data-testid="certificates">
+    <h2 id="h-certificates">Gateway and CA certificates</h2>
+    <table class="table certificates">
+        <thead><tr><th scope="col">Used by</th><th scope="col">Subject</th><th scope="col" class="line"><span class="sr">Validity</span><span class="axis" aria-hidden="true"><span>today</span><span>${Formats.duration(model.validity().ahead())}</span></span></th><th scope="col" class="right">Expires in</th></tr></thead>
         <tbody>
-        @for(var bar : model.lives().bars())
-        !{var life = bar.life();}
+        @for(var bar : model.validity().bars())
+        !{var certificate = bar.certificate();}
         <tr data-state="${bar.state()}">
-<th scope="row">@if(life.namespace().isEmpty())gateway@else<a href="/namespaces/${life.namespace()}">${life.namespace()}</a>@endif</th>
-<td class="wrap">${life.subject()} <span class="muted mono">${life.serial()}</span></td>
-<td class="line"><svg viewBox="0 0 1000 14" preserveAspectRatio="none" aria-hidden="true"><rect class="life" x="${bar.from()}" y="3" width="${Math.max(3, bar.until() - bar.from())}" height="8"/><path class="today" d="M${model.lives().today()} 0v14"/></svg></td>
-<td class="right num nowrap"><time datetime="${life.until().toString()}" title="${Formats.moment(life.until())}">@if(bar.state().equals("ended"))<span class="sign problem">ended ${Formats.duration(bar.left().negated())} ago</span>@elseif(bar.state().equals("soon"))<span class="sign warning"><span aria-hidden="true">△</span> ${Formats.duration(bar.left())}</span>@else${Formats.duration(bar.left())}@endif</time></td>
+<th scope="row">@if(certificate.namespace().isEmpty())gateway@else<a href="/namespaces/${certificate.namespace()}">${certificate.namespace()}</a>@endif</th>
+<td class="wrap">${certificate.subject()} <span class="muted mono">${certificate.serial()}</span></td>
+<td class="line"><svg viewBox="0 0 1000 14" preserveAspectRatio="none" aria-hidden="true"><rect class="validity" x="${bar.from()}" y="3" width="${Math.max(3, bar.until() - bar.from())}" height="8"/><path class="today" d="M${model.validity().today()} 0v14"/></svg></td>
+<td class="right num nowrap"><time datetime="${certificate.expiresAt().toString()}" title="${Formats.timestamp(certificate.expiresAt())}">@if(bar.state().equals("expired"))<span class="sign problem">expired ${Formats.duration(bar.remaining().negated())} ago</span>@elseif(bar.state().equals("expiring"))<span class="sign warning"><span aria-hidden="true">△</span> ${Formats.duration(bar.remaining())}</span>@else${Formats.duration(bar.remaining())}@endif</time></td>
         </tr>
         @endfor
         </tbody>
     </table>
-    @if(model.credentials() > model.lives().bars().size())<p class="small">The ${Formats.number(model.lives().bars().size())} of ${Formats.number(model.credentials())} that end first.</p>@endif
+    @if(model.credentials() > model.validity().bars().size())<p class="small">Showing ${Formats.number(model.validity().bars().size())} of ${Formats.number(model.credentials())} certificates, earliest expiry first.</p>@endif
 </section>
 <section class="card" aria-labelledby="h-blocked" data-testid="blocked">
     <h2 id="h-blocked">Blocked certificates</h2>
     @if(model.blocks().isEmpty())
-        <p class="muted">None. A blocked certificate is refused as if its CA had revoked it.</p>
+        <p class="muted">No blocked certificates. A blocked certificate is refused as if its CA had revoked it.</p>
     @else
         @template.part.blocks(blocks = model.blocks(), access = model.access())
     @endif
-    @if(model.mayBlock())<p class="do"><a class="button" href="/certificates/block">Block a certificate…</a></p>@endif
+    @if(model.mayBlock())<p class="actions"><a class="button" href="/certificates/block">Block a certificate…</a></p>@endif
 </section>
 <section class="card" aria-labelledby="h-refused" data-testid="refused">
-    <h2 id="h-refused">Refused callers, since the gateway started</h2>
+    <h2 id="h-refused">Refusals since startup</h2>
     @if(model.refused().isEmpty())
-        <p class="muted">None. Callers that are refused appear here with the reason and what to do about it.</p>
+        <p class="muted">No refusals. When the gateway refuses a caller, the reason and a suggested fix appear here.</p>
     @else
     <table class="table stack refusals">
-        <thead><tr><th scope="col">Reason</th><th scope="col" class="right">Times</th><th scope="col">What to do</th><th scope="col">Last callers</th></tr></thead>
+        <thead><tr><th scope="col">Reason</th><th scope="col" class="right">Count</th><th scope="col">Suggested fix</th><th scope="col">Recent callers</th></tr></thead>
         <tbody>
-        @for(var one : model.refused())
-        <tr data-reason="${one.reason().reason()}">
-<th scope="row"><a id="reason-${one.reason().reason()}" href="/events?reason=${one.reason().reason()}"><code>${one.reason().reason()}</code></a></th>
-<td data-label="Times" class="right num">${Formats.number(one.reason().count())}</td>
-<td data-label="What to do" class="wrap">${one.reason().remedy()}</td>
-<td data-label="Last callers" class="wrap">@if(one.latest().isEmpty())<span class="muted">no record in memory</span>@endif<ul class="callers">@for(var event : one.latest())<li>@if(event.isClaimed())<span class="muted">claims to be</span> @endif<a href="/events/${event.line()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> @if(!event.certificate().isEmpty())<span class="muted" title="Serial number of the certificate">${event.certificate()}</span> @endif<span class="mono">${event.address()}</span> <span class="muted">${Formats.duration(Duration.between(event.time(), model.now()))} ago</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block its certificate…</a>@endif</li>@endfor</ul></td>
+        @for(var row : model.refused())
+        <tr data-reason="${row.reason().reason()}">
+<th scope="row"><a id="reason-${row.reason().reason()}" href="/events?reason=${row.reason().reason()}"><code>${row.reason().reason()}</code></a></th>
+<td data-label="Count" class="right num">${Formats.number(row.reason().count())}</td>
+<td data-label="Suggested fix" class="wrap">${row.reason().remedy()}</td>
+<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="/events/${event.line()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> @if(!event.certificate().isEmpty())<span class="muted" title="Certificate serial number">${event.certificate()}</span> @endif<span class="mono">${event.address()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
         </tr>
         @endfor
         </tbody>
@@ -56,14 +55,13 @@
 <section class="card" aria-labelledby="h-reloads" data-testid="reloads">
     <h2 id="h-reloads">Reloaded files</h2>
     @if(model.reloads().isEmpty())
-        <p class="muted">None since the gateway started. Changed certificates, keys, trust bundles and the configuration are taken by themselves, or on SIGHUP.</p>
+        <p class="muted">No reloads since the gateway started. Certificates, keys, trust bundles and the configuration are reloaded when they change, or on SIGHUP.</p>
     @else
-    <ul class="happened">
+    <ul class="event-list">
         @for(var event : model.reloads())
-        <li><span>@if(event.reason().isEmpty())<span class="state active"><svg viewBox="0 0 12 12" aria-hidden="true"><circle cx="6" cy="6" r="4.5"/></svg>taken</span>@else<span class="state failed"><svg viewBox="0 0 12 12" aria-hidden="true"><path d="M2 2l8 8M10 2l-8 8"/></svg>failed</span>@endif <a href="/events/${event.line()}">${event.namespace().isEmpty() ? "gateway" : event.namespace()}: ${event.what().get(0)}</a>@if(!event.message().isEmpty()) <span class="muted">${event.message()}</span>@endif</span><time datetime="${event.time().toString()}" title="${Formats.moment(event.time())}">${Formats.duration(Duration.between(event.time(), model.now()))}</time></li>
+        <li>@template.part.ago(time = event.time(), now = model.now()) <span>@if(event.reason().isEmpty())<span class="state active"><svg viewBox="0 0 12 12" aria-hidden="true"><circle cx="6" cy="6" r="4.5"/></svg>reloaded</span>@else<span class="state failed"><svg viewBox="0 0 12 12" aria-hidden="true"><path d="M2 2l8 8M10 2l-8 8"/></svg>failed</span>@endif <a href="/events/${event.line()}">${event.namespace().isEmpty() ? "gateway" : event.namespace()}: ${event.descriptions().get(0)}</a>@if(!event.message().isEmpty()) <span class="muted">${event.message()}</span>@endif</span></li>
         @endfor
     </ul>
     @endif
 </section>
-@template.part.same(gateway = model.gateway(), json = "/api/v1/security")
 </div>

@@ -1,5 +1,5 @@
 @param String model
 <section class="card">
     <h1>Signed in</h1>
-    <p><a href="${model}">Go on</a></p>
+    <p><a href="${model}">Continue</a></p>
 </section>

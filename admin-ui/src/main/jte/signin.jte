@@ -13,8 +13,8 @@
         <input id="password" name="password" type="password" autocomplete="current-password" maxlength="200" required>
         <button class="button primary" type="submit">Sign in</button>
     </form>
-    @if(model.hasIssuer())
-        <a class="button" href="/signin/issuer?next=${model.next()}">Single sign-on</a>
+    @if(model.isOidcEnabled())
+        <a class="button" href="/signin/oidc?next=${model.next()}">Single sign-on</a>
     @endif
-    <p class="small">The first administrator is <code>admin</code>. Until it is changed, the password stands in the file <code>console-admin-password</code> of the gateway's data directory.</p>
+    <p class="small">The first administrator is <code>admin</code>. The initial password is in the file <code>console-admin-password</code> in the gateway's data directory.</p>
 </section>

@@ -4,27 +4,27 @@
 <div class="page">
 <h1>API tokens</h1>
 @if(model.issued() != null)
-    @template.part.issued(issued = model.issued(), what = "API token", then = "Programs send it as 'Authorization: Bearer …' to /api/v1/.")
+    @template.part.issued(issued = model.issued(), title = "API token", note = "Send it as 'Authorization: Bearer …' in requests to /api/v1/.")
 @endif
 <div class="split">
     <section class="card" aria-labelledby="h-tokens">
-        <h2 id="h-tokens">Programs that may read /api/v1/</h2>
+        <h2 id="h-tokens">Tokens with read access to /api/v1/</h2>
         @if(model.tokens().isEmpty())
-            <p class="muted">There is no API token.</p>
+            <p class="muted">No API tokens.</p>
         @else
         <table class="table stack">
-            <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Ends</th><th scope="col">Created by</th><th scope="col"><span class="sr">Remove</span></th></tr></thead>
+            <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Expires</th><th scope="col">Created by</th><th scope="col"><span class="sr">Remove</span></th></tr></thead>
             <tbody>
-            @for(var one : model.tokens())
-                <tr data-token="${one.name()}">
-                    <th scope="row" class="wrap">${one.name()}</th>
-                    <td data-label="Access" class="wrap">${one.access().words()}</td>
-                    <td data-label="Ends"><time datetime="${one.end().toString()}">${Formats.moment(one.end())}</time>@if(one.hasEnded(model.now())) <span class="tag">ended</span>@endif</td>
-                    <td data-label="Created by" class="wrap">${one.createdBy()}</td>
+            @for(var token : model.tokens())
+                <tr data-token="${token.name()}">
+                    <th scope="row" class="wrap">${token.name()}</th>
+                    <td data-label="Access" class="wrap">${token.access().describe()}</td>
+                    <td data-label="Expires"><time datetime="${token.end().toString()}">${Formats.timestamp(token.end())}</time>@if(token.isExpired(model.now())) <span class="tag">expired</span>@endif</td>
+                    <td data-label="Created by" class="wrap">${token.createdBy()}</td>
                     <td>
-                        <form method="post" action="/tokens/${one.name()}/remove">
+                        <form method="post" action="/tokens/${token.name()}/remove">
                             <input type="hidden" name="csrf" value="${model.csrf()}">
-                            <button class="button" type="submit">Remove<span class="sr"> ${one.name()}</span></button>
+                            <button class="button" type="submit">Remove<span class="sr"> ${token.name()}</span></button>
                         </form>
                     </td>
                 </tr>
@@ -40,15 +40,14 @@
         @endif
         <form class="form" method="post" action="/tokens">
             <input type="hidden" name="csrf" value="${model.csrf()}">
-            <label for="token">Name, such as the program's</label>
+            <label for="token">Token name</label>
             <input id="token" name="token" value="${model.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @template.part.access(access = model.access())
-            <label for="days">Valid for how many days, 366 at most</label>
+            <label for="days">Lifetime in days (at most 366)</label>
             <input id="days" name="days" value="${model.days()}" inputmode="numeric" maxlength="3" required>
             <button class="button primary" type="submit">Create token</button>
         </form>
     </section>
 </div>
-<p class="foot">A removed token is refused at once. Who may sign in: <a href="/accounts">accounts</a>.</p>
-@template.part.same(gateway = model.gateway(), json = "/api/v1/tokens")
+<p class="foot">A removed token stops working immediately. To manage users, see <a href="/accounts">Accounts</a>.</p>
 </div>

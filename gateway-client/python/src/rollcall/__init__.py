@@ -1,4 +1,4 @@
-"""Client of a Rollcall gateway: register a node, keep it registered, find the others.
+"""Client for the Rollcall gateway: registers a node, keeps it registered and discovers its peers.
 
 ::
 
@@ -7,11 +7,11 @@
     with GatewayClient("gateway.example:8090", "/etc/node/rollcall") as client:
         with client.register("10.0.0.7", 5000, ["raft"]) as session:
             if session.is_bootstrap:
-                ...  # found the cluster
+                ...  # bootstrap the cluster
             else:
                 ...  # join session.members
 
-Nodes written for the older client change one import: see :mod:`rollcall.older`.
+For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
 """
 
 from ._credentials import Credentials

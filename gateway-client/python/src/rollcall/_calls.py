@@ -1,4 +1,4 @@
-"""Calls of the gateway: each has a deadline, and goes to the next address where one is not reached."""
+"""Makes gRPC calls to the gateway. A unary call has a deadline, and fails over if an address is unreachable."""
 
 import logging
 import threading
@@ -15,12 +15,12 @@ from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
-_HEALTH_SECONDS = 2.0
-_SUSPICIOUS = 2
+_HEALTH_CHECK_TIMEOUT = 2.0
+_MAX_MISSED_DEADLINES = 2
 
 
 class Method:
-    """A method of the service."""
+    """Describes a method of the gateway's gRPC service."""
 
     def __init__(self, name: str, reply: Any, needs_token: bool = True) -> None:
         self.path = _SERVICE + name
@@ -42,7 +42,7 @@ RESET_BOOTSTRAP = Method("ResetBootstrap", pb.ResetBootstrapResponse)
 
 
 class Calls:
-    """Makes calls over :class:`Connections`. Any thread."""
+    """Makes gRPC calls to the gateway, using the channels that :class:`Connections` manages. Thread-safe."""
 
     def __init__(self, connections: Connections, timeout: float) -> None:
         self.connections = connections
@@ -50,111 +50,119 @@ class Calls:
         self._lock = threading.Lock()
         self._registry_id = ""
         self._observers: List[Callable[[Revision], None]] = []
-        connections.go_home_if(self._is_healthy)
+        connections.set_health_check(self._is_healthy)
 
-    def observe(self, observer: Callable[[Revision], None]) -> None:
-        """Calls the observer with the revision of each reply, on the thread that received it."""
+    def add_observer(self, observer: Callable[[Revision], None]) -> None:
+        """Registers a callback that is invoked for every reply, with the namespace revision that the reply carries.
+
+        The callback runs on the thread that received the reply.
+        """
         with self._lock:
             self._observers.append(observer)
 
-    def forget(self, observer: Callable[[Revision], None]) -> None:
+    def remove_observer(self, observer: Callable[[Revision], None]) -> None:
         with self._lock:
             self._observers.remove(observer)
 
     def call(self, method: Method, request: Any, timeout: Optional[float] = None) -> Any:
-        """Returns the reply. Raises GatewayError; an address that is not reached is followed by the next one."""
-        ends = time.monotonic() + (self.timeout if timeout is None else timeout)
+        """Makes a unary call and returns the reply. Tries each address until one is reachable. Raises GatewayError."""
+        deadline = time.monotonic() + (self.timeout if timeout is None else timeout)
         failures: List[GatewayError] = []
         while True:
             with self.connections.preferred() as connection:
                 try:
                     reply = _unary(connection, method)(
                         request,
-                        timeout=max(0.001, ends - time.monotonic()),
+                        timeout=max(0.001, deadline - time.monotonic()),
                         metadata=connection.metadata(method.needs_token),
                     )
                 except grpc.RpcError as e:
                     was_retired = connection.is_retired
-                    failure = self.failed(connection, e)
+                    failure = self.record_failure(connection, e)
                     if failure.code != "UNAVAILABLE":
                         raise failure from e
                     if was_retired:
-                        continue  # its end says nothing of its address
+                        # The client itself closed this connection, so retry without counting the address as failed.
+                        continue
                     failures.append(failure)
                     if len(failures) >= len(self.connections):
-                        raise _summed_up(failures) from e
+                        raise _combine_failures(failures) from e
                 else:
-                    self.answered(connection, reply)
+                    self.record_reply(connection, reply)
                     return reply
 
     def _is_healthy(self, connection: Connection) -> bool:
-        connection.begin()
+        connection.begin_call()
         try:
             with connection:
-                _unary(connection, HEALTH_CHECK)(pb.HealthCheckRequest(), timeout=_HEALTH_SECONDS)
+                _unary(connection, HEALTH_CHECK)(pb.HealthCheckRequest(), timeout=_HEALTH_CHECK_TIMEOUT)
         except (grpc.RpcError, ValueError):
             return False
         return True
 
     def keep_alive(self, connection: Connection, requests: Iterator[pb.HeartbeatRequest]) -> Any:
-        """Opens a stream of heartbeats; see :class:`~rollcall._heartbeats.BeatStream`."""
+        """Opens a heartbeat stream; see :class:`~rollcall._heartbeats.HeartbeatStream`."""
         stub = connection.channel.stream_stream(
             KEEP_ALIVE.path, pb.HeartbeatRequest.SerializeToString, KEEP_ALIVE.reply.FromString
         )
         return stub(requests, metadata=connection.metadata(True))
 
     def watch(self, connection: Connection, request: pb.WatchNodesRequest) -> Any:
-        """Opens a stream of changes."""
+        """Opens a watch stream."""
         stub = connection.channel.unary_stream(
             WATCH_NODES.path, pb.WatchNodesRequest.SerializeToString, WATCH_NODES.reply.FromString
         )
         return stub(request, metadata=connection.metadata(True))
 
-    def answered(self, connection: Connection, reply: Any) -> None:
-        """Records a reply."""
-        connection.has_answered = True
+    def record_reply(self, connection: Connection, reply: Any) -> None:
+        """Marks the connection as working, and passes the reply's namespace revision to the observers."""
+        connection.has_responded = True
         connection.missed_deadlines = 0
-        at = Revision.of(reply)
+        revision = Revision.of(reply)
         with self._lock:
-            before, self._registry_id = self._registry_id, at.registry_id
+            previous, self._registry_id = self._registry_id, revision.registry_id
             observers = list(self._observers)
-        if before and at.registry_id and before != at.registry_id:
+        if previous and revision.registry_id and previous != revision.registry_id:
             _log.warning(
-                "gateway %s is of registry %s, the one before of %s: the registry was replaced, or the targets are not"
-                " addresses of one",
+                "Gateway %s serves registry %s, but earlier responses came from registry %s. Either the registry was"
+                " replaced, or the configured targets do not all serve the same registry",
                 connection.target,
-                at.registry_id,
-                before,
+                revision.registry_id,
+                previous,
             )
         for observer in observers:
-            observer(at)
+            observer(revision)
 
-    def failed(self, connection: Connection, error: grpc.RpcError) -> GatewayError:
-        """Records a failed call or stream, and says why it failed."""
+    def record_failure(self, connection: Connection, error: grpc.RpcError) -> GatewayError:
+        """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause."""
         failure = connection.failure(error)
-        if connection.is_retired:  # its end says nothing of its address
+        if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
             return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
         if failure.code == "DEADLINE_EXCEEDED":
-            self.missed_deadline(connection)
-            if not connection.has_answered:
+            self.record_missed_deadline(connection)
+            if not connection.has_responded:
                 return GatewayError(
-                    f"gateway {connection.target}: nothing has answered there yet (expected: a gateway at that address,"
-                    " and firewalls that let it through)",
+                    f"gateway {connection.target} did not respond in time (DEADLINE_EXCEEDED): check that a gateway"
+                    " runs at this address and that no firewall is dropping the traffic",
                     failure.code,
                 )
         elif failure.code == "UNAVAILABLE":
-            is_of_connection = failure.reason is None
-            self.connections.turn_away_from(connection, is_dead=is_of_connection)
-            if is_of_connection and not connection.has_answered:
-                return self._diagnosed(connection, failure)
+            is_transport_failure = failure.reason is None
+            self.connections.fail_over_from(connection, is_dead=is_transport_failure)
+            if is_transport_failure and not connection.has_responded:
+                return self._with_diagnosis(connection, failure)
         return failure
 
-    def missed_deadline(self, connection: Connection) -> None:
-        """A dead peer sends no reset: after some deadlines in a row the connection itself is suspected."""
-        connection.missed_deadlines += 1
-        self.connections.turn_away_from(connection, is_dead=connection.missed_deadlines >= _SUSPICIOUS)
+    def record_missed_deadline(self, connection: Connection) -> None:
+        """Records a timeout and fails over to the next address.
 
-    def _diagnosed(self, connection: Connection, failure: GatewayError) -> GatewayError:
+        After repeated timeouts, the connection is also discarded as dead. A host that has crashed sends no TCP reset,
+        so timeouts may be the only sign that the connection is broken.
+        """
+        connection.missed_deadlines += 1
+        self.connections.fail_over_from(connection, is_dead=connection.missed_deadlines >= _MAX_MISSED_DEADLINES)
+
+    def _with_diagnosis(self, connection: Connection, failure: GatewayError) -> GatewayError:
         host, port = address(connection.target)
         fault = diagnose(host, port, self.connections.credentials, self.connections.server_name)
         if fault is None:
@@ -168,15 +176,15 @@ def _unary(connection: Connection, method: Method) -> Any:
     )
 
 
-def _summed_up(failures: List[GatewayError]) -> GatewayError:
-    """One address that may come back makes the whole an outage."""
+def _combine_failures(failures: List[GatewayError]) -> GatewayError:
+    """Combines the errors from all addresses into one error, which is transient if any of them is transient."""
     if len(failures) == 1:
         return failures[0]
-    asked = [failure.retry_after for failure in failures if failure.retry_after is not None]
+    delays = [failure.retry_after for failure in failures if failure.retry_after is not None]
     return GatewayError(
         "; ".join(dict.fromkeys(str(failure) for failure in failures)),
         "UNAVAILABLE",
         failures[-1].reason,
-        min(asked) if len(asked) == len(failures) else None,
+        min(delays) if len(delays) == len(failures) else None,
         any(failure.is_transient for failure in failures),
     )

@@ -1,12 +1,12 @@
-"""Reads from a certificate what a client checks before it connects: whose it is, and until when it is valid."""
+"""A minimal X.509 parser for the fields that the client checks before connecting: identity and validity period."""
 
 import ssl
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Iterator, List, Tuple
 
-_COMMON_NAME = bytes.fromhex("550403")  # 2.5.4.3
-_SUBJECT_ALTERNATIVE_NAME = bytes.fromhex("551d11")  # 2.5.29.17
+_COMMON_NAME = bytes.fromhex("550403")  # The DER encoding of OID 2.5.4.3.
+_SUBJECT_ALTERNATIVE_NAME = bytes.fromhex("551d11")  # The DER encoding of OID 2.5.29.17.
 _VERSION = 0xA0
 _EXTENSIONS = 0xA3
 _OBJECT_IDENTIFIER = 0x06
@@ -26,33 +26,34 @@ class Certificate:
     not_after: datetime
     uris: Tuple[str, ...]
     issuer: str
-    """The common name of the CA; empty if it has none."""
+    """The common name of the issuing CA, or an empty string if the CA has none."""
 
 
 def certificates(pem: str) -> List[Certificate]:
-    """Returns the certificates of a PEM text, in its order; raises ValueError if one cannot be read."""
-    found = []
-    at = pem.find(_BEGIN)
-    while at >= 0:
-        end = pem.find(_END, at)
+    """Parses PEM text and returns its certificates, in order. Raises ValueError if any certificate is malformed."""
+    parsed = []
+    offset = pem.find(_BEGIN)
+    while offset >= 0:
+        end = pem.find(_END, offset)
         if end < 0:
-            raise ValueError("a certificate without its end line")
-        found.append(parse(ssl.PEM_cert_to_DER_cert(pem[at : end + len(_END)])))
-        at = pem.find(_BEGIN, end)
-    return found
+            raise ValueError("the END CERTIFICATE line is missing")
+        parsed.append(parse(ssl.PEM_cert_to_DER_cert(pem[offset : end + len(_END)])))
+        offset = pem.find(_BEGIN, end)
+    return parsed
 
 
 def parse(der: bytes) -> Certificate:
-    """Reads one certificate; raises ValueError if it is none."""
+    """Parses a DER-encoded certificate. Raises ValueError if it is malformed."""
     try:
         ((_, certificate),) = _elements(der)
         (_, signed), *_ = _elements(certificate)
         fields = [element for element in _elements(signed) if element[0] != _VERSION]
-        # serialNumber, signature, issuer, validity, subject, subjectPublicKeyInfo, ... (RFC 5280 §4.1)
+        # `fields` starts with serialNumber, signature, issuer, validity, subject and subjectPublicKeyInfo
+        # (RFC 5280 §4.1).
         not_before, not_after = (_time(tag, value) for tag, value in _elements(fields[3][1]))
         uris = [uri for tag, value in fields[6:] if tag == _EXTENSIONS for uri in _uris(value)]
     except (IndexError, ValueError) as e:
-        raise ValueError("no X.509 certificate") from e
+        raise ValueError("the data is not an X.509 certificate") from e
     return Certificate(not_before, not_after, tuple(uris), _common_name(fields[2][1]))
 
 
@@ -84,14 +85,14 @@ def _time(tag: int, value: bytes) -> datetime:
 
 
 def _elements(der: bytes) -> Iterator[Tuple[int, bytes]]:
-    """Yields tag and content of the DER elements that follow each other."""
-    at = 0
-    while at < len(der):
-        tag, length, start = der[at], der[at + 1], at + 2
+    """Yields the tag and content of each element in a sequence of DER elements."""
+    offset = 0
+    while offset < len(der):
+        tag, length, start = der[offset], der[offset + 1], offset + 2
         if length & 0x80:
             count = length & 0x7F
             length, start = int.from_bytes(der[start : start + count], "big"), start + count
         if start + length > len(der):
-            raise ValueError("cut off")
+            raise ValueError("truncated DER element")
         yield tag, der[start : start + length]
-        at = start + length
+        offset = start + length

@@ -1,4 +1,4 @@
-"""The connections to a gateway's addresses, one of which is preferred until it fails."""
+"""Manages the connections to the gateway addresses. All calls go to one preferred address until that address fails."""
 
 import hashlib
 import logging
@@ -9,28 +9,32 @@ from typing import Callable, Dict, List, Optional, Set, Tuple
 
 import grpc
 
-from ._credentials import Credentials, Identity, Material, Token
+from ._credentials import Credentials, Identity, TlsMaterial, Token
 from ._errors import CredentialsError, GatewayError
 
 _log = logging.getLogger("rollcall")
 
 DEFAULT_PORT = 8090
-HOME_AFTER_SECONDS = 300.0
+FAILBACK_DELAY_SECONDS = 300.0
 _OPTIONS = [
-    # While a call is open, so that a watch notices a dead gateway. The gateway permits a ping every 10 s.
+    # Send a keepalive ping every 30 s while a call is open, so that a watch detects a dead gateway. The interval must
+    # be at least 10 s, because the gateway does not permit more frequent pings.
     ("grpc.keepalive_time_ms", 30_000),
     ("grpc.keepalive_timeout_ms", 10_000),
-    ("grpc.http2.max_pings_without_data", 0),  # or a watch, which sends nothing, would be pinged twice only
+    # Allow unlimited pings. By default, gRPC stops after two pings unless the client sends data in between. A client
+    # that only watches sends no data, so its pings would stop.
+    ("grpc.http2.max_pings_without_data", 0),
     ("grpc.max_receive_message_length", 16 << 20),
     ("grpc.service_config_disable_resolution", 1),
     ("grpc.enable_retries", 0),
-    # Otherwise two channels to one address share a connection, and one that is retired would not end.
+    # Give each channel its own TCP connection. By default, channels to the same address share a connection, so closing
+    # one channel would leave the connection open.
     ("grpc.use_local_subchannel_pool", 1),
 ]
 
 
 def address(text: str) -> Tuple[str, int]:
-    """Returns host and port of ``host``, ``host:port``, ``[::1]:port``; raises ValueError."""
+    """Parses ``host``, ``host:port`` or ``[::1]:port`` into host and port. Raises ValueError for malformed text."""
     host, port = text, str(DEFAULT_PORT)
     if text.startswith("["):
         host, _, rest = text[1:].partition("]")
@@ -39,32 +43,37 @@ def address(text: str) -> Tuple[str, int]:
     elif text.count(":") == 1:
         host, _, port = text.partition(":")
     if not host or not port.isascii() or not port.isdigit() or not 0 < int(port) < 65536:
-        raise ValueError(f"target: '{text}' (expected: host:port, an IPv6 address in brackets)")
+        raise ValueError(f"target: '{text}' (expected: host:port, with an IPv6 address in brackets)")
     return host, int(port)
 
 
 def canonical(text: str) -> str:
-    """Returns ``host:port`` of an address, an IPv6 address in brackets; raises ValueError."""
+    """Normalizes an address to ``host:port``, with an IPv6 address in brackets. Raises ValueError if malformed."""
     host, port = address(text)
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
-def preference(targets: List[str], who: str) -> List[str]:
-    """Returns the targets in this node's own order, by rendezvous hashing.
+def preference_order(targets: List[str], identity: str) -> List[str]:
+    """Returns the gateway addresses in this client's order of preference, computed by rendezvous hashing.
 
-    The Java client has the same order. Nodes spread over the targets without a coordinator, and the nodes of a lost
-    target over all others.
+    ``identity`` is the client's SPIFFE ID. Each identity gets its own order, so nodes spread evenly over the targets
+    without a coordinator. If a target fails, the nodes that used it spread over all the remaining targets. The Java
+    client computes the same order.
     """
-    return sorted(targets, key=lambda target: hashlib.sha256(f"{who} {target}".encode()).digest(), reverse=True)
+    return sorted(targets, key=lambda target: hashlib.sha256(f"{identity} {target}".encode()).digest(), reverse=True)
 
 
 class Connection:
-    """The channel to one address with one version of the credentials. Any thread."""
+    """A gRPC channel to one gateway address. Thread-safe.
+
+    The channel keeps the client certificate that it was created with. When the certificate file changes or the channel
+    breaks, the connection is *retired*: it gets no new calls, and closes once its unary calls have completed.
+    """
 
     def __init__(self, target: str, channel: grpc.Channel, token: Token) -> None:
         self.target = target
         self.channel = channel
-        self.has_answered = False
+        self.has_responded = False
         self.missed_deadlines = 0
         self._token = token
         self._lock = threading.Lock()
@@ -77,14 +86,17 @@ class Connection:
         return self._is_retired
 
     def failure(self, error: grpc.RpcError) -> GatewayError:
-        """Describes a failed call or stream of this connection."""
+        """Converts the gRPC error of a call or stream on this connection into a GatewayError."""
         return GatewayError.of(error, self.target, self._token.path)
 
     def metadata(self, needs_token: bool) -> Tuple[Tuple[str, str], ...]:
         return (self._token.header(),) if needs_token else ()
 
-    def begin(self) -> None:
-        """Begins a call, which leaving the context ends: a retired connection is closed after its last call."""
+    def begin_call(self) -> None:
+        """Counts a call as in flight until the caller's ``with connection:`` block exits.
+
+        Even after :meth:`retire`, the connection stays open as long as any call is in flight.
+        """
         with self._lock:
             self._calls += 1
 
@@ -98,20 +110,20 @@ class Connection:
         if is_last:
             self.channel.close()
 
-    def hold(self, stream: grpc.Call) -> None:
-        """Ends that stream when the connection retires."""
+    def track_stream(self, stream: grpc.Call) -> None:
+        """Registers a stream so that :meth:`retire` cancels it."""
         with self._lock:
             self._streams.add(stream)
             retired = self._is_retired
         if retired:
             stream.cancel()
 
-    def release(self, stream: grpc.Call) -> None:
+    def untrack_stream(self, stream: grpc.Call) -> None:
         with self._lock:
             self._streams.discard(stream)
 
     def retire(self) -> None:
-        """Takes no new calls. Calls in flight go on; streams, which have no end of their own, are ended."""
+        """Cancels the connection's streams, and closes the connection once its unary calls have completed."""
         with self._lock:
             self._is_retired = True
             streams = list(self._streams)
@@ -123,7 +135,7 @@ class Connection:
 
 
 class Connections:
-    """Makes a connection when it is needed, with the files' present content. Any thread."""
+    """Opens connections on demand, using the current content of the credential files. Thread-safe."""
 
     def __init__(self, targets: List[str], credentials: Credentials, server_name: Optional[str]) -> None:
         self._credentials = credentials
@@ -132,14 +144,14 @@ class Connections:
         self._token.header()
         self._stamp = credentials.stamp()
         self._material = credentials.read()
-        self._targets = preference(targets, self._material.identity.uri)
+        self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
         self._open: Dict[str, Connection] = {}
         self._preferred = 0
-        self._told_of: Optional[object] = None
-        self._homesick: Optional[threading.Timer] = None
+        self._reported_stamp: Optional[object] = None
+        self._failback_timer: Optional[threading.Timer] = None
         self._is_closed = False
-        self._answers_at: Callable[[Connection], bool] = lambda connection: False
+        self._health_check: Callable[[Connection], bool] = lambda connection: False
 
     @property
     def identity(self) -> Identity:
@@ -158,43 +170,45 @@ class Connections:
         return self._token
 
     @property
-    def certificate_ends(self) -> datetime:
+    def certificate_expires_at(self) -> datetime:
         return self._material.not_after
 
-    def go_home_if(self, answers: Callable[[Connection], bool]) -> None:
-        """Sets how to find out whether a gateway serves again at an address."""
-        self._answers_at = answers
+    def set_health_check(self, health_check: Callable[[Connection], bool]) -> None:
+        """Sets the function that tests whether the first-choice address has recovered after a failover."""
+        self._health_check = health_check
 
     def __len__(self) -> int:
         return len(self._targets)
 
     def preferred(self) -> Connection:
-        """Returns the connection for the next call, as a context that the call ends. Raises ValueError once closed."""
+        """Returns the connection for the next call, to be used in a ``with`` block. Raises ValueError after close()."""
         with self._lock:
             if self._is_closed:
                 raise ValueError("the client is closed")
-            retired = self._renew()
-            connection = self._to(self._targets[self._preferred])
-            connection.begin()
+            retired = self._reload_credentials()
+            connection = self._connection_to(self._targets[self._preferred])
+            connection.begin_call()
         for old in retired:
             old.retire()
         return connection
 
-    def _renew(self) -> List[Connection]:
+    def _reload_credentials(self) -> List[Connection]:
         stamp = self._credentials.stamp()
         if stamp == self._stamp:
             return []
         try:
             material = self._credentials.read()
         except CredentialsError as e:
-            # Half-written files, or bad ones: the connection that works is kept, and they are read again.
-            if stamp != self._told_of:
-                _log.warning("The new credentials are not used: %s", e)
-                self._told_of = stamp
+            # The credential files are invalid or partly written. Keep the existing connections, and read the files
+            # again on the next call.
+            if stamp != self._reported_stamp:
+                _log.warning("Cannot use the new credentials; keeping the previous ones: %s", e)
+                self._reported_stamp = stamp
             return []
         if material.identity != self._material.identity:
             _log.warning(
-                "The new credentials are not used: %s is %s's (expected: %s's)",
+                "Cannot use the new credentials; keeping the previous ones: %s now contains the identity %s,"
+                " but a running client cannot change its identity from %s",
                 self._credentials.certificate,
                 material.identity.uri,
                 self._material.identity.uri,
@@ -202,7 +216,7 @@ class Connections:
             self._stamp = stamp
             return []
         if self._credentials.stamp() != stamp:
-            return []  # written meanwhile: read again at the next call
+            return []  # The files changed while they were being read. The next call reads them again.
         self._stamp = stamp
         if material == self._material:
             return []
@@ -211,67 +225,69 @@ class Connections:
         self._open = {}
         return retired
 
-    def _to(self, target: str) -> Connection:
+    def _connection_to(self, target: str) -> Connection:
         if target not in self._open:
-            self._open[target] = Connection(target, self._channel(target), self._token)
+            self._open[target] = Connection(target, self._new_channel(target), self._token)
         return self._open[target]
 
-    def _channel(self, target: str) -> grpc.Channel:
-        material: Material = self._material
+    def _new_channel(self, target: str) -> grpc.Channel:
+        material: TlsMaterial = self._material
         options: List[Tuple[str, object]] = list(_OPTIONS)
         if self._server_name:
             options.append(("grpc.ssl_target_name_override", self._server_name))
         return grpc.secure_channel(
             target,
-            grpc.ssl_channel_credentials(material.authorities, material.key, material.certificate),
+            grpc.ssl_channel_credentials(material.ca_certificates, material.key, material.certificate),
             options,
         )
 
-    def turn_away_from(self, connection: Connection, is_dead: bool) -> None:
-        """Prefers the next address, unless another caller already did.
+    def fail_over_from(self, connection: Connection, is_dead: bool) -> None:
+        """Switches to the next address, unless another caller has already failed over from this connection.
 
-        A dead connection is not used again: grpcio 1.51 was seen to reconnect one only after many seconds, whatever the
-        limits of its backoff, unless names may be resolved more often than every 30 s.
+        If ``is_dead`` is true, the connection is also discarded, so that the next call to its address opens a new
+        channel. Reusing the channel would be slow, because grpcio 1.51 takes many seconds to reconnect, whatever the
+        backoff settings. By default, grpcio resolves a channel's host name at most once every 30 s.
         """
         with self._lock:
             if self._open.get(self._targets[self._preferred]) is connection:
                 self._preferred = (self._preferred + 1) % len(self._targets)
-                self._watch_home()
+                self._schedule_failback()
             is_dead = is_dead and self._open.get(connection.target) is connection
             if is_dead:
                 del self._open[connection.target]
         if is_dead:
             connection.retire()
 
-    def _watch_home(self) -> None:
-        if self._homesick is None and self._preferred != 0 and not self._is_closed:
-            self._homesick = threading.Timer(HOME_AFTER_SECONDS * random.uniform(0.8, 1.2), self._try_home)
-            self._homesick.daemon = True
-            self._homesick.name = "rollcall-home"
-            self._homesick.start()
+    def _schedule_failback(self) -> None:
+        if self._failback_timer is None and self._preferred != 0 and not self._is_closed:
+            delay = FAILBACK_DELAY_SECONDS * random.uniform(0.8, 1.2)
+            self._failback_timer = threading.Timer(delay, self._try_failback)
+            self._failback_timer.daemon = True
+            self._failback_timer.name = "rollcall-failback"
+            self._failback_timer.start()
 
-    def _try_home(self) -> None:
+    def _try_failback(self) -> None:
         with self._lock:
-            self._homesick = None
+            self._failback_timer = None
             if self._is_closed or self._preferred == 0:
                 return
-            home = self._to(self._targets[0])
-        answers = self._answers_at(home)
-        left: Optional[Connection] = None
+            primary = self._connection_to(self._targets[0])
+        is_healthy = self._health_check(primary)
+        previous: Optional[Connection] = None
         with self._lock:
-            if answers and not self._is_closed:
-                left = self._open.pop(self._targets[self._preferred], None) if self._preferred else None
+            if is_healthy and not self._is_closed:
+                previous = self._open.pop(self._targets[self._preferred], None) if self._preferred else None
                 self._preferred = 0
             else:
-                self._watch_home()
-        if left is not None:
-            left.retire()
+                self._schedule_failback()
+        if previous is not None:
+            previous.retire()
 
     def close(self) -> None:
-        """Ends all connections, and what is in flight on them."""
+        """Closes all connections and cancels the calls in flight."""
         with self._lock:
             self._is_closed = True
-            timer, self._homesick = self._homesick, None
+            timer, self._failback_timer = self._failback_timer, None
             connections, self._open = list(self._open.values()), {}
         if timer is not None:
             timer.cancel()

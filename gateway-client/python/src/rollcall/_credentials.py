@@ -1,4 +1,4 @@
-"""The files with a node's credentials. They are read again when they change, so a renewal is a rename into place."""
+"""Loads a node's credential files, and reloads them when they change. Replace a file atomically, with a rename."""
 
 import base64
 import json
@@ -20,14 +20,17 @@ _SPIFFE = re.compile(
     r"/(?:node/(?P<node>[1-9][0-9]*)|operator/(?P<operator>[A-Za-z0-9._-]+))"
 )
 _log = logging.getLogger("rollcall")
-_MOST_BYTES = 1 << 20
-_LONGEST_TOKEN = 4096  # the gateway's limit; a much longer one ends the connection without a word
-_SKEW = timedelta(seconds=30)  # as the gateway allows
+_MAX_FILE_BYTES = 1 << 20
+# The gateway accepts tokens up to this length. The client checks the length itself, because a much longer token makes
+# the gateway close the connection without an error message.
+_MAX_TOKEN_LENGTH = 4096
+# The client keeps sending a token for this long after it expires, because the gateway tolerates that much clock skew.
+_CLOCK_SKEW = timedelta(seconds=30)
 
 
 @dataclass(frozen=True)
 class Identity:
-    """Whom a certificate names: a node of a namespace, or an operator, who has no node id."""
+    """The node or operator that a certificate identifies, with the namespace. ``node_id`` is None for an operator."""
 
     uri: str
     namespace: str
@@ -35,119 +38,122 @@ class Identity:
 
 
 @dataclass(frozen=True)
-class Material:
-    """One consistent version of the files for TLS, checked."""
+class TlsMaterial:
+    """The contents of the certificate, key and CA files, read together and validated."""
 
     identity: Identity
     certificate: bytes
     key: bytes
-    authorities: bytes
+    ca_certificates: bytes
     not_after: datetime
 
 
 @dataclass(frozen=True)
 class Credentials:
-    """Paths of certificate, key and the gateway's CAs as PEM, and of the token, a signed JWT.
+    """The paths of a client's four credential files.
 
-    The certificate file begins with the node's own certificate; intermediates follow.
+    The client certificate, its private key and the gateway's CA certificates are in PEM format. The token is a JWT.
+    The certificate file starts with the node's own certificate, followed by any intermediate certificates.
     """
 
     certificate: Path
     key: Path
-    authorities: Path
+    ca_certificates: Path
     token: Path
 
     @classmethod
     def from_directory(
-        cls, directory: Union[str, Path], authorities: Optional[Union[str, Path]] = None
+        cls, directory: Union[str, Path], ca_certificates: Optional[Union[str, Path]] = None
     ) -> "Credentials":
-        """Uses ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` of a directory.
+        """Returns credentials that use ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` in the directory.
 
-        Without ``ca.pem`` it uses ``../../gateway/ca.pem``, where ``scripts/dev-certs`` writes it.
+        If there is no ``ca.pem``, falls back to ``../../gateway/ca.pem``, which ``scripts/dev-certs`` writes.
         """
         base = Path(directory).absolute()
-        if authorities is None:
+        if ca_certificates is None:
             shared = base.parent.parent / "gateway" / "ca.pem"
-            authorities = shared if shared.exists() and not (base / "ca.pem").exists() else base / "ca.pem"
-        return cls(base / "cert.pem", base / "key.pem", Path(authorities), base / "token.jwt")
+            ca_certificates = shared if shared.exists() and not (base / "ca.pem").exists() else base / "ca.pem"
+        return cls(base / "cert.pem", base / "key.pem", Path(ca_certificates), base / "token.jwt")
 
-    def read(self) -> Material:
-        """Reads the files for TLS. Raises CredentialsError that names the file and what was expected."""
-        certificate, key, authorities = (_read(path) for path in (self.certificate, self.key, self.authorities))
-        own = self._certificates(self.certificate, certificate)[0]
-        _require_valid_now(self.certificate, own)
-        self._certificates(self.authorities, authorities)
+    def read(self) -> TlsMaterial:
+        """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
+        certificate, key, ca_certificates = (_read(path) for path in (self.certificate, self.key, self.ca_certificates))
+        leaf = self._certificates(self.certificate, certificate)[0]
+        _require_valid_now(self.certificate, leaf)
+        self._certificates(self.ca_certificates, ca_certificates)
         try:
-            # The only check of the pair that Python's own library has. It reads the files.
-            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(self.certificate, self.key, no_password)
+            # Load the certificate and key into a throwaway SSLContext, which is the standard library's only way to
+            # check that the two match. load_cert_chain() accepts only paths, so it reads the files a second time.
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(self.certificate, self.key, reject_encrypted_key)
         except (ssl.SSLError, OSError, ValueError) as e:
             raise CredentialsError(
-                f"{self.key} is not the key of {self.certificate} (expected: its private key, PEM, not encrypted)"
+                f"{self.key} does not match {self.certificate} (expected: the certificate's key, as unencrypted PEM)"
             ) from e
-        return Material(_identity(self.certificate, own), certificate, key, authorities, own.not_after)
+        return TlsMaterial(_identity(self.certificate, leaf), certificate, key, ca_certificates, leaf.not_after)
 
     @staticmethod
     def _certificates(path: Path, pem: bytes) -> List[Certificate]:
         try:
-            found = certificates(pem.decode("ascii", "replace"))
+            parsed = certificates(pem.decode("ascii", "replace"))
         except ValueError as e:
-            raise CredentialsError(f"{path} has a certificate that cannot be read: {e}") from e
-        if not found:
-            raise CredentialsError(f"{path} has no certificate (expected: PEM, -----BEGIN CERTIFICATE-----)")
-        return found
+            raise CredentialsError(f"{path} contains a malformed certificate: {e}") from e
+        if not parsed:
+            raise CredentialsError(f"{path} does not contain a certificate (expected: PEM format)")
+        return parsed
 
     def stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
-        """Changes when one of the files for TLS is replaced or written."""
-        return tuple(_stamp(path) for path in (self.certificate, self.key, self.authorities))
+        """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
+        return tuple(_stamp(path) for path in (self.certificate, self.key, self.ca_certificates))
 
-    def stamp_of_all(self) -> Tuple[Tuple[int, int, int, int], ...]:
-        """Changes when any of the files is replaced or written."""
+    def stamp_with_token(self) -> Tuple[Tuple[int, int, int, int], ...]:
+        """Returns a value that changes when the certificate, key, CA or token file is replaced or modified."""
         return (*self.stamp(), _stamp(self.token))
 
 
 class Token:
-    """The token's file, read again when it changes. Any thread."""
+    """The bearer token, which is reloaded when its file changes. Thread-safe."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
         self._lock = threading.Lock()
         self._stamp: Optional[Tuple[int, int, int, int]] = None
         self._text = ""
-        self._ends: Optional[datetime] = None
+        self._expires_at: Optional[datetime] = None
 
     @property
     def path(self) -> Path:
         return self._path
 
     def header(self) -> Tuple[str, str]:
-        """Returns the metadata of a call. Raises CredentialsError if there is no token, or if it has ended."""
+        """Returns the authorization header. Raises CredentialsError if the token is missing or has expired."""
         with self._lock:
             stamp = _stamp(self._path)
             if stamp != self._stamp or not self._text:
                 self._stamp = stamp
                 self._read()
-            if self._ends is not None and datetime.now(timezone.utc) > self._ends + _SKEW:
+            if self._expires_at is not None and datetime.now(timezone.utc) > self._expires_at + _CLOCK_SKEW:
                 raise CredentialsError(
-                    f"{self._path} ended at {self._ends:%Y-%m-%d %H:%M:%S} UTC; write a new token there"
+                    f"{self._path} expired at {self._expires_at:%Y-%m-%d %H:%M:%S} UTC; replace it with a new one"
                 )
             return "authorization", "Bearer " + self._text
 
     def _read(self) -> None:
         try:
-            # A line break at the end would fail each call, in grpcio with the token in the error's text.
+            # Trim and validate the token before using it. A newline in the header would make every call fail, and
+            # grpcio would include the secret token in the error message.
             text = _jwt(self._path, _read(self._path))
         except CredentialsError as e:
             if not self._text:
                 raise
-            _log.warning("The token before is kept: %s", e)
+            _log.warning("Cannot use the new token; keeping the previous one: %s", e)
             return
         self._text = text
-        self._ends = _expiry(text)
+        self._expires_at = _expiry(text)
 
     @property
-    def ends(self) -> Optional[datetime]:
-        """When the token that was used last ends; None if it does not say."""
-        return self._ends
+    def expires_at(self) -> Optional[datetime]:
+        """The expiry time of the most recently used token, or None if the token has no valid ``exp`` claim."""
+        return self._expires_at
 
 
 def _expiry(jwt: str) -> Optional[datetime]:
@@ -155,15 +161,15 @@ def _expiry(jwt: str) -> Optional[datetime]:
     try:
         return datetime.fromtimestamp(float(exp), timezone.utc)
     except (TypeError, ValueError, OverflowError, OSError):
-        return None  # the gateway says what is wrong with it
+        return None  # The expiry is unreadable. Send the token anyway; the gateway's error will explain the problem.
 
 
 def _jwt(path: Path, content: bytes) -> str:
     text = content.decode("ascii", "replace").strip()
     if not re.fullmatch(r"[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+", text):
-        raise CredentialsError(f"{path} has no token (expected: a signed JWT, three parts with dots between)")
-    if len(text) > _LONGEST_TOKEN:
-        raise CredentialsError(f"{path} has a token of {len(text)} characters (expected: at most {_LONGEST_TOKEN})")
+        raise CredentialsError(f"{path} does not contain a token (expected: one line, a signed JWT)")
+    if len(text) > _MAX_TOKEN_LENGTH:
+        raise CredentialsError(f"{path} has a token of {len(text)} characters (expected: at most {_MAX_TOKEN_LENGTH})")
     return text
 
 
@@ -172,39 +178,41 @@ def _claims(jwt: str) -> Dict[str, Any]:
     try:
         claims = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
     except ValueError:
-        return {}  # the gateway says what is wrong with it
+        return {}  # The claims are malformed. Send the token anyway; the gateway's error will explain the problem.
     return claims if isinstance(claims, dict) else {}
 
 
 def _identity(path: Path, certificate: Certificate) -> Identity:
     for uri in certificate.uris:
-        named = _SPIFFE.fullmatch(uri)
-        if named:
-            return Identity(uri, named["namespace"], int(named["node"]) if named["node"] else None)
+        match = _SPIFFE.fullmatch(uri)
+        if match:
+            return Identity(uri, match["namespace"], int(match["node"]) if match["node"] else None)
     raise CredentialsError(
-        f"{path} names {', '.join(certificate.uris) or 'nobody'}"
-        " (expected: a URI spiffe://DOMAIN/ns/NAMESPACE/node/ID or .../operator/NAME)"
+        f"{path} has no valid SPIFFE ID among its URI SANs: {', '.join(certificate.uris) or 'none'}"
+        " (expected: spiffe://DOMAIN/ns/NAMESPACE/node/ID or .../operator/NAME)"
     )
 
 
 def _require_valid_now(path: Path, certificate: Certificate) -> None:
     now = datetime.now(timezone.utc)
     if now > certificate.not_after:
-        raise CredentialsError(f"{path} ended at {certificate.not_after:%Y-%m-%d %H:%M:%S} UTC; write a new one there")
+        raise CredentialsError(
+            f"{path} expired at {certificate.not_after:%Y-%m-%d %H:%M:%S} UTC; replace it with a new one"
+        )
     if now < certificate.not_before:
         raise CredentialsError(
-            f"{path} begins at {certificate.not_before:%Y-%m-%d %H:%M:%S} UTC; is this machine's clock right?"
+            f"{path} is not valid until {certificate.not_before:%Y-%m-%d %H:%M:%S} UTC; check this machine's clock"
         )
 
 
 def _read(path: Path) -> bytes:
     try:
         with open(path, "rb") as file:
-            content = file.read(_MOST_BYTES + 1)
+            content = file.read(_MAX_FILE_BYTES + 1)
     except OSError as e:
         raise CredentialsError(f"cannot read {path}: {e.strerror}") from e
-    if len(content) > _MOST_BYTES:
-        raise CredentialsError(f"{path} has more than {_MOST_BYTES} bytes, which no credential has")
+    if len(content) > _MAX_FILE_BYTES:
+        raise CredentialsError(f"{path} is too large for a credential file (expected: at most {_MAX_FILE_BYTES} bytes)")
     return content
 
 
@@ -212,9 +220,9 @@ def _stamp(path: Path) -> Tuple[int, int, int, int]:
     try:
         status = os.stat(path)
     except OSError:
-        return (0, 0, 0, 0)  # reading it names the fault
+        return (0, 0, 0, 0)  # Ignore the error here. Reading the file will fail too, and _read() reports the cause.
     return (status.st_mtime_ns, status.st_ctime_ns, status.st_size, status.st_ino)
 
 
-def no_password() -> str:
-    raise ValueError("the key is encrypted")
+def reject_encrypted_key() -> str:
+    raise ValueError("encrypted private keys are not supported")

@@ -1,7 +1,8 @@
-"""Finds out why a connection fails, by a TLS handshake of its own.
+"""Diagnoses a failed connection by performing a separate TLS handshake.
 
-gRPC's texts do not tell: grpcio says "Endpoint read failed" for a missing, a refused and an expired certificate alike.
-With TLS 1.3 the gateway's answer to the client's certificate comes after the handshake, as an alert that a read gets.
+gRPC's errors do not reveal why a connection failed: grpcio reports "Endpoint read failed" whether the client
+certificate is missing, untrusted or expired. After the handshake, the diagnosis also reads from the socket. In TLS 1.3,
+a client does not learn that its certificate was refused until its first read returns the server's alert.
 """
 
 import contextlib
@@ -11,107 +12,123 @@ from dataclasses import dataclass
 from typing import Optional
 
 from ._certificate import parse
-from ._credentials import Credentials, no_password
+from ._credentials import Credentials, reject_encrypted_key
 
-_CONNECT_SECONDS = 3.0
-_ANSWER_SECONDS = 2.0
+_CONNECT_TIMEOUT = 3.0
+_READ_TIMEOUT = 2.0
 
-# X509_V_ERR_* of OpenSSL
+# OpenSSL's X509_V_ERR_* codes.
 _NOT_YET_VALID, _EXPIRED, _HOST_MISMATCH, _ADDRESS_MISMATCH = 9, 10, 62, 64
 
 
 @dataclass(frozen=True)
 class Fault:
-    """Why a gateway was not reached, in one sentence that says what to mend."""
+    """Describes why a gateway is unreachable. ``text`` states the cause and, if it is known, how to fix it."""
 
     text: str
     is_transient: bool
 
 
 def diagnose(host: str, port: int, credentials: Credentials, server_name: Optional[str]) -> Optional[Fault]:
-    """Connects once and tells what is wrong; None if TLS succeeds. Takes at most a few seconds."""
+    """Makes a test connection and returns why it failed, or None if TLS works. Blocks for at most a few seconds."""
     target = f"{f'[{host}]' if ':' in host else host}:{port}"
     try:
-        with socket.create_connection((host, port), _CONNECT_SECONDS) as connection:
-            return _over(connection, target, server_name or host, credentials)
+        with socket.create_connection((host, port), _CONNECT_TIMEOUT) as connection:
+            return _check_tls(connection, target, server_name or host, credentials)
     except socket.gaierror:
-        return Fault(f"gateway {target}: the name {host} is not known here", True)
+        return Fault(f"gateway {target}: the host name {host} cannot be resolved", True)
     except ConnectionRefusedError:
-        return Fault(f"gateway {target}: nothing listens there", True)
+        return Fault(f"gateway {target}: connection refused", True)
     except OSError as e:
-        return Fault(f"gateway {target} is not reached: {e}", True)
+        return Fault(f"gateway {target} is unreachable: {e}", True)
 
 
-def _over(connection: socket.socket, target: str, name: str, credentials: Credentials) -> Optional[Fault]:
+def _check_tls(connection: socket.socket, target: str, name: str, credentials: Credentials) -> Optional[Fault]:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(credentials.authorities)
-    context.load_cert_chain(credentials.certificate, credentials.key, no_password)
+    context.load_verify_locations(credentials.ca_certificates)
+    context.load_cert_chain(credentials.certificate, credentials.key, reject_encrypted_key)
     context.set_alpn_protocols(["h2"])
-    connection.settimeout(_CONNECT_SECONDS)
+    connection.settimeout(_CONNECT_TIMEOUT)
     try:
         with context.wrap_socket(connection, server_hostname=name) as tls:
-            tls.settimeout(_ANSWER_SECONDS)
+            tls.settimeout(_READ_TIMEOUT)
             if tls.recv(1):
-                return None  # HTTP/2 has begun
-            return Fault(f"gateway {target} ended the connection after the TLS handshake", True)
+                return None  # TLS works, because the gateway has sent the first byte of an HTTP/2 frame.
+            return Fault(f"gateway {target} closed the connection after the TLS handshake", True)
     except ssl.SSLCertVerificationError as e:
-        return _unverified(e, target, name, credentials)
+        return _verification_fault(e, target, name, credentials)
     except ssl.SSLError as e:
-        return _alert(e, target, credentials)
+        return _alert_fault(e, target, credentials)
     except socket.timeout:
-        return Fault(f"gateway {target} accepts connections, and says nothing", True)
+        return Fault(f"gateway {target} accepts connections, but does not respond", True)
 
 
-def _unverified(e: ssl.SSLCertVerificationError, target: str, name: str, credentials: Credentials) -> Fault:
+def _verification_fault(e: ssl.SSLCertVerificationError, target: str, name: str, credentials: Credentials) -> Fault:
     if e.verify_code in (_HOST_MISMATCH, _ADDRESS_MISMATCH):
         return Fault(
-            f"gateway {target} shows a certificate for another name than {name}"
-            " (expected: an address that its certificate names, or server_name)",
+            f"gateway {target} presented a certificate that is not valid for the name {name}"
+            " (connect to a name in the certificate, or set the client's server_name)",
             False,
         )
     if e.verify_code == _EXPIRED:
-        return Fault(f"gateway {target} shows a certificate that has ended; the gateway's needs renewal", False)
+        return Fault(
+            f"gateway {target} presented an expired certificate;"
+            " renew the gateway's certificate, or check this machine's clock",
+            False,
+        )
     if e.verify_code == _NOT_YET_VALID:
-        return Fault(f"gateway {target} shows a certificate that is not valid yet; are both clocks right?", False)
+        return Fault(
+            f"gateway {target} presented a certificate that is not valid yet;"
+            " check the clocks of this machine and the gateway",
+            False,
+        )
     host, _, port = target.rpartition(":")
-    issuer = _issuer(host.strip("[]"), int(port))
+    issuer = _fetch_issuer(host.strip("[]"), int(port))
     return Fault(
-        f"gateway {target} shows a certificate of CA '{issuer}'; {credentials.authorities} does not hold that CA", False
+        f"gateway {target} is not trusted: it presented a certificate issued by CA '{issuer}';"
+        f" {credentials.ca_certificates} does not contain that CA",
+        False,
     )
 
 
-def _issuer(host: str, port: int) -> str:
+def _fetch_issuer(host: str, port: int) -> str:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE  # only to name who signed it; nothing is sent
+    # Skipping verification is safe, because this connection only reads the issuer's name and sends no data.
+    context.verify_mode = ssl.CERT_NONE
     with contextlib.suppress(OSError, ValueError):
-        with socket.create_connection((host, port), _CONNECT_SECONDS) as connection:
+        with socket.create_connection((host, port), _CONNECT_TIMEOUT) as connection:
             with context.wrap_socket(connection) as tls:
-                shown = tls.getpeercert(binary_form=True)
-                return parse(shown).issuer if shown else "unknown"
+                presented = tls.getpeercert(binary_form=True)
+                return parse(presented).issuer if presented else "unknown"
     return "unknown"
 
 
-def _alert(e: ssl.SSLError, target: str, credentials: Credentials) -> Fault:
-    said = (e.reason or str(e)).upper()
-    if "CERTIFICATE_REQUIRED" in said:
-        return Fault(f"gateway {target} asks for a client certificate, and got none", False)
-    if "CERTIFICATE_EXPIRED" in said:
-        return Fault(f"gateway {target} refuses {credentials.certificate}: it has ended; write a new one there", False)
-    if "CERTIFICATE_REVOKED" in said:
-        return Fault(f"gateway {target} refuses {credentials.certificate}: it is revoked; get a new one", False)
-    if "PROTOCOL_VERSION" in said:
-        return Fault(f"gateway {target} wants a later version of TLS than this Python's OpenSSL offers", False)
-    if "ALERT" in said:
+def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials) -> Fault:
+    reason = (e.reason or str(e)).upper()
+    if "CERTIFICATE_REQUIRED" in reason:
+        return Fault(f"gateway {target} requires a client certificate, but received none", False)
+    if "CERTIFICATE_EXPIRED" in reason:
         return Fault(
-            f"gateway {target} refuses {credentials.certificate} ({_words(said)}): its CA, its name or a revocation"
-            " list does not fit; the gateway's log and console name the reason",
+            f"gateway {target} refuses {credentials.certificate}: the certificate has expired; obtain a new one",
             False,
         )
-    if "WRONG_VERSION_NUMBER" in said or "RECORD_LAYER_FAILURE" in said or "HTTP_REQUEST" in said:
-        return Fault(f"gateway {target} does not speak TLS there (expected: the nodes' port, 8090 by default)", False)
-    return Fault(f"gateway {target}: the TLS handshake failed ({_words(said)})", True)
+    if "CERTIFICATE_REVOKED" in reason:
+        return Fault(
+            f"gateway {target} refuses {credentials.certificate}: the certificate is revoked; obtain a new one", False
+        )
+    if "PROTOCOL_VERSION" in reason:
+        return Fault(f"gateway {target} requires a newer TLS version than this Python's OpenSSL supports", False)
+    if "ALERT" in reason:
+        return Fault(
+            f"gateway {target} refuses {credentials.certificate} ({_readable(reason)}): check the certificate's CA,"
+            " name and revocation status; the gateway's log and console show the exact reason",
+            False,
+        )
+    if "WRONG_VERSION_NUMBER" in reason or "RECORD_LAYER_FAILURE" in reason or "HTTP_REQUEST" in reason:
+        return Fault(f"gateway {target} does not speak TLS on this port; use the node port (8090 by default)", False)
+    return Fault(f"gateway {target}: the TLS handshake failed ({_readable(reason)})", True)
 
 
-def _words(reason: str) -> str:
+def _readable(reason: str) -> str:
     return reason.replace("_", " ").lower()

@@ -1,4 +1,4 @@
-"""What the client raises. No message holds a credential."""
+"""The exceptions that the client raises. Their messages never contain a credential."""
 
 from pathlib import Path
 from typing import Any, Dict, Optional
@@ -8,23 +8,27 @@ import grpc
 from .v1 import refusal_pb2
 
 _TRANSIENT = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED"}
-# What only new files, another address or an administrator can mend.
-_FOREVER = {"UNAUTHENTICATED", "PERMISSION_DENIED", "INVALID_ARGUMENT", "UNIMPLEMENTED", "UNAVAILABLE"}
-_LONGEST_RETRY_SECONDS = 86_400.0
+# An error with one of these status codes is permanent, unless it is marked as transient. A permanent error persists
+# until someone corrects the credentials, the address or the gateway's configuration. For example, UNAVAILABLE is
+# permanent if the cause is an untrusted certificate.
+_PERMANENT = {"UNAUTHENTICATED", "PERMISSION_DENIED", "INVALID_ARGUMENT", "UNIMPLEMENTED", "UNAVAILABLE"}
+_MAX_RETRY_SECONDS = 86_400.0
 _DETAILS = "grpc-status-details-bin"
 _PUSHBACK = "grpc-retry-pushback-ms"
 
 
 class CredentialsError(Exception):
-    """A credential's file cannot be used. The message names the file and what was expected."""
+    """A credential file cannot be used. The message names the file and the problem."""
 
 
 class GatewayError(Exception):
-    """The gateway refused a call, or was not reached.
+    """The gateway refused a call or was unreachable.
 
-    ``code`` is the name of the gRPC code, ``reason`` the gateway's stable reason (``google.rpc.ErrorInfo``) if it gave
-    one, ``retry_after`` the seconds that it asks to wait. ``is_transient`` tells whether the same call may succeed
-    later without a change of files, addresses or permissions.
+    ``code`` is the name of the gRPC status code. ``reason`` is the machine-readable reason from
+    ``google.rpc.ErrorInfo``, such as ``TOKEN_EXPIRED``. ``retry_after`` is the retry delay in seconds that the gateway
+    requested. ``reason`` and ``retry_after`` are None if the gateway did not send them.
+    ``is_transient`` is true if the same call may succeed later without a change of credentials, addresses or
+    permissions.
     """
 
     def __init__(
@@ -42,19 +46,23 @@ class GatewayError(Exception):
         self.is_transient = code in _TRANSIENT if is_transient is None else is_transient
 
     @property
-    def needs_mending(self) -> bool:
-        """Whether only new files, another address or an administrator can help."""
-        return not self.is_transient and self.code in _FOREVER
+    def needs_intervention(self) -> bool:
+        """Whether retrying is pointless until the credentials, the address or the gateway's setup are corrected."""
+        return not self.is_transient and self.code in _PERMANENT
 
     @classmethod
     def of(cls, error: grpc.RpcError, target: str, token: Path) -> "GatewayError":
-        """Describes a failed call to that address, with the token of that file."""
+        """Converts a gRPC error into a GatewayError.
+
+        ``target`` is the address that was called, and ``token`` is the path of the token file.
+        """
         code = error.code().name
         text = next(iter((error.details() or "").splitlines()), "")
         reason = _reason(error)
-        named = f"{code} ({reason})" if reason else code
-        file = f" (the token of {token})" if (reason or "").startswith("TOKEN_") else ""
-        return cls(f"gateway {target}: {named}{': ' if text else ''}{text}{file}", code, reason, _retry_after(error))
+        label = f"{code} ({reason})" if reason else code
+        token_hint = f" (token file: {token})" if (reason or "").startswith("TOKEN_") else ""
+        message = f"gateway {target}: {label}{': ' if text else ''}{text}{token_hint}"
+        return cls(message, code, reason, _retry_after(error))
 
 
 def _trailers(error: grpc.RpcError) -> Dict[str, Any]:
@@ -66,7 +74,7 @@ def _retry_after(error: grpc.RpcError) -> Optional[float]:
         millis = int(_trailers(error)[_PUSHBACK])
     except (KeyError, ValueError):
         return None
-    return None if millis < 0 else min(_LONGEST_RETRY_SECONDS, millis / 1000)
+    return None if millis < 0 else min(_MAX_RETRY_SECONDS, millis / 1000)
 
 
 def _reason(error: grpc.RpcError) -> Optional[str]:
@@ -77,6 +85,6 @@ def _reason(error: grpc.RpcError) -> Optional[str]:
         for detail in refusal_pb2.Status.FromString(details).details:
             if detail.type_url.endswith("/google.rpc.ErrorInfo"):
                 return refusal_pb2.ErrorInfo.FromString(detail.value).reason or None
-    except ValueError:  # protobuf's DecodeError is one; code and message still say what is wrong
+    except ValueError:  # The details are malformed. The status code and message still describe the error.
         return None
     return None

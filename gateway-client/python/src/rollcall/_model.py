@@ -1,4 +1,4 @@
-"""What a gateway tells of a namespace. All values are immutable."""
+"""Immutable values that describe a namespace, as reported by the gateway."""
 
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -9,7 +9,12 @@ from .v1 import gateway_pb2 as pb
 
 @dataclass(frozen=True)
 class Revision:
-    """The position of a reply in a registry's history. Numbers compare only within one registry_id."""
+    """The version of the namespace's state that a reply reflects.
+
+    ``number`` counts the changes to the namespace. ``registry_id`` identifies the gateway's store. If the store is
+    rolled back, revision numbers are reused, and ``branch`` distinguishes the new revisions from the old ones. Two
+    revisions are comparable only if they have the same ``registry_id`` and ``branch``.
+    """
 
     number: int
     epoch: int
@@ -23,7 +28,7 @@ class Revision:
 
 @dataclass(frozen=True)
 class Node:
-    """A node's entry. ``status`` is active, suspected or failed."""
+    """A registered node. ``status`` is ``active``, ``suspected`` or ``failed``."""
 
     id: int
     host: str
@@ -57,7 +62,7 @@ class Node:
 
     @property
     def is_live(self) -> bool:
-        """Whether the lease has not expired."""
+        """Whether the node still holds a lease, that is, the gateway has not declared it failed."""
         return self.status in ("active", "suspected", "joining", "leaving")
 
     @property
@@ -67,12 +72,12 @@ class Node:
 
 @dataclass(frozen=True)
 class Leadership:
-    """The leader as reported by the members. ``term`` 0: none on record."""
+    """The leader that the namespace's nodes have reported to the gateway. ``term`` is 0 if no term is recorded."""
 
     leader: Optional[Node]
     term: int
     conflict: Optional[str]
-    at: Revision
+    revision: Revision
 
     @classmethod
     def of(cls, reply: pb.GetLeaderResponse) -> "Leadership":
@@ -86,14 +91,17 @@ class Leadership:
 
 def conflict_text(conflict: pb.LeaderConflict) -> str:
     return (
-        f"node {conflict.claimant_id} was reported as leader of term {conflict.term} by node {conflict.reported_by};"
-        f" node {conflict.leader_id} is on record for it"
+        f"node {conflict.reported_by} reported node {conflict.claimant_id} as the leader of term {conflict.term}, but"
+        f" the recorded leader of that term is node {conflict.leader_id}"
     )
 
 
 @dataclass(frozen=True)
 class LeaderReport:
-    """The answer to a report: ``accepted``, and otherwise why not. ``leader_id`` 0: none on record."""
+    """The gateway's response when a node reports which node is the leader.
+
+    If the report was not ``accepted``, ``message`` gives the reason. ``leader_id`` is 0 if no leader is recorded.
+    """
 
     accepted: bool
     leader_id: int
@@ -103,7 +111,7 @@ class LeaderReport:
 
 @dataclass(frozen=True)
 class Stats:
-    """Counts of the namespace. ``leader_id`` 0: none; ``uptime`` in seconds."""
+    """Namespace statistics. ``leader_id`` is 0 if there is no leader. ``uptime`` is the gateway uptime in seconds."""
 
     total_nodes: int
     active_nodes: int
@@ -113,7 +121,7 @@ class Stats:
     term: int
     bootstrap_initiated: bool
     uptime: float
-    at: Revision
+    revision: Revision
 
     @classmethod
     def of(cls, reply: pb.GetStatsResponse) -> "Stats":
@@ -132,12 +140,12 @@ class Stats:
 
 @dataclass(frozen=True)
 class Health:
-    """``timestamp`` is the gateway's clock."""
+    """The result of a health check. ``timestamp`` is the time on the gateway's clock."""
 
     status: str
     timestamp: datetime
     version: str
-    at: Revision
+    revision: Revision
 
     @classmethod
     def of(cls, reply: pb.HealthCheckResponse) -> "Health":
@@ -151,10 +159,11 @@ class Health:
 
 @dataclass(frozen=True)
 class Registration:
-    """The gateway's answer to a registration.
+    """The gateway's response to a registration.
 
-    ``is_bootstrap``: this node, and no other of the epoch, is told to found the cluster; all others join. ``members``
-    are the other nodes as of the registration. ``heartbeat_interval`` and ``node_timeout`` are seconds.
+    If ``is_bootstrap`` is true, this node must bootstrap the cluster. At most one node per epoch is told to do so, and
+    all other nodes join that node's cluster. ``members`` are the namespace's other nodes as of the registration.
+    ``heartbeat_interval`` and ``node_timeout`` are in seconds.
     """
 
     node_id: int
@@ -167,7 +176,7 @@ class Registration:
     heartbeat_interval: float
     node_timeout: float
     message: str
-    at: Revision
+    revision: Revision
 
     @classmethod
     def of(cls, incarnation: int, reply: pb.RegisterNodeResponse) -> "Registration":

@@ -1,4 +1,4 @@
-"""Keeps one node registered, until it is closed or another process registers as this node."""
+"""Keeps a node registered until its session is closed or replaced by another process, or the node is removed."""
 
 import enum
 import functools
@@ -13,27 +13,28 @@ from typing import Callable, List, Mapping, Optional, Sequence, Set, Tuple, Unio
 
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, UPDATE_LEADER, Calls
 from ._errors import CredentialsError, GatewayError
-from ._heartbeats import Heartbeats
+from ._heartbeats import HeartbeatSender
 from ._model import LeaderReport, Node, Registration, Revision
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 
-_LONGEST_PAUSE_OF_JOIN = 5.0
-_FIRST_PAUSE = 0.25
-_SHORTEST_DEADLINE = 1.0
-_SHORTEST_INTERVAL = 0.02
-# A fault that only new files, another address or an administrator can mend is tried again so seldom ...
-_PERMANENT_PAUSE = 300.0
-# ... or when the files change, which is looked at so often.
-_LOOK_AT_FILES = 1.0
-_ENDS_SOON = 86_400.0
+_MAX_REGISTER_BACKOFF = 5.0
+_INITIAL_BACKOFF = 0.25
+_MIN_CALL_TIMEOUT = 1.0
+_MIN_HEARTBEAT_INTERVAL = 0.02
+# The retry delay, in seconds, for failures that need intervention, such as an expired certificate. The session retries
+# earlier if the credential files change.
+_LONG_BACKOFF = 300.0
+# The interval in seconds at which the credential files are checked for changes during a long backoff.
+_FILE_POLL_INTERVAL = 1.0
+_CERTIFICATE_WARNING_SECONDS = 86_400.0
 
 Failure = Union[GatewayError, CredentialsError]
 
 
 class SessionState(enum.Enum):
-    """Where a session stands. REPLACED, REMOVED and CLOSED are final."""
+    """The state of a session. REPLACED, REMOVED and CLOSED are terminal."""
 
     REGISTERED = "registered"
     REJOINING = "rejoining"
@@ -42,36 +43,46 @@ class SessionState(enum.Enum):
     CLOSED = "closed"
 
     @property
-    def is_over(self) -> bool:
+    def is_terminal(self) -> bool:
         return self in (SessionState.REPLACED, SessionState.REMOVED, SessionState.CLOSED)
 
 
 class SessionListener:
-    """Is told what happens to a session, on its thread. Return soon, since heartbeats wait. Exceptions are logged."""
+    """Receives the events of a session.
+
+    Callbacks run on the session's thread, or on the thread whose call caused the event. Callbacks must return quickly,
+    because a running callback delays heartbeats. If a callback raises, the exception is logged and then ignored.
+    """
 
     def registered(self, registration: Registration) -> None:
-        """After each registration; bootstrap, epoch and incarnation may have changed."""
+        """Called after each registration. The epoch, the session id and ``is_bootstrap`` may have changed."""
 
-    def connection_lost(self, why: Failure) -> None:
-        """Once for each cause of an outage; the session keeps trying."""
+    def connection_lost(self, cause: Failure) -> None:
+        """Called when a call to the gateway fails. The session keeps retrying.
 
-    def connection_back(self) -> None:
-        """The gateway answers again."""
+        During an outage, this method is called only once for each distinct error.
+        """
 
-    def credentials_end_soon(self, path: str, at: datetime) -> None:
-        """That file's certificate or token ends within a day, or within a tenth of a token's last minutes."""
+    def connection_restored(self) -> None:
+        """Called when the gateway responds again after an outage."""
+
+    def credentials_expire_soon(self, path: str, expires_at: datetime) -> None:
+        """Called when the client certificate or the token is about to expire.
+
+        The warning comes one day before the certificate expires, or three heartbeat intervals before the token does.
+        """
 
     def replaced(self) -> None:
-        """Another process registered as this node: stop acting as it."""
+        """Called when another process has registered as this node. This process must stop acting as the node."""
 
     def removed(self) -> None:
-        """An operator removed the node."""
+        """Called when an operator has removed the node."""
 
 
 class NodeSession:
-    """A node's registration, kept by one background thread. A context manager; leaving it removes the node.
+    """A node's registration, kept alive by a background thread. Thread-safe.
 
-    All methods may be called from any thread.
+    When the session is used as a context manager, leaving the block closes the session and removes the node.
     """
 
     def __init__(
@@ -83,7 +94,7 @@ class NodeSession:
         metadata: Mapping[str, str],
         member_of_epoch: int,
         listener: SessionListener,
-        when_over: Callable[["NodeSession"], None],
+        on_end: Callable[["NodeSession"], None],
     ) -> None:
         self._calls = calls
         self._node_id = node_id
@@ -92,27 +103,29 @@ class NodeSession:
         self._metadata = dict(metadata)
         self._member_of_epoch = member_of_epoch
         self._listener = listener
-        self._when_over = when_over
-        self._heartbeats = Heartbeats(calls, self._stream_broke)
+        self._on_end = on_end
+        self._heartbeats = HeartbeatSender(calls, self._on_stream_broken)
         self._incarnation = _fresh_incarnation()
-        self._in_doubt = False  # whether a registration may have arrived although its answer did not
+        self._in_doubt = False  # True if a registration may have succeeded although its reply was lost.
         self._registration: Optional[Registration] = None
-        self._latest: Optional[Revision] = None
+        self._latest_revision: Optional[Revision] = None
         self._state = SessionState.REJOINING
         self._failures = 0
-        self._heard_at = 0.0
-        self._troubles: Set[str] = set()  # what has been told of this outage
-        self._stamp_at_fault: Optional[object] = None  # set while only other files end the pause early
-        self._lost_since: Optional[datetime] = None
+        self._last_response_at = 0.0
+        self._reported_errors: Set[str] = set()  # The errors already reported during the current outage.
+        # The timestamps, sizes and inodes that the credential files had before the failure that started a long backoff.
+        # The backoff ends early if the files no longer match this value.
+        self._stamp_at_fault: Optional[object] = None
+        self._disconnected_since: Optional[datetime] = None
         self._warned: Set[Tuple[Path, datetime]] = set()
-        self._shorter_interval = float("inf")
+        self._interval_override = float("inf")
         self._wake = threading.Condition()
-        self._next_at = 0.0
-        self._quiet_until = 0.0
-        self._turn = threading.RLock()  # held while the session's calls are made, by whichever thread
+        self._next_step_at = 0.0
+        self._retry_not_before = 0.0
+        self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
         self._thread = threading.Thread(target=self._run, name=f"rollcall-session-{node_id}", daemon=True)
 
-    # --- what a caller sees ---
+    # --- Public API ---
 
     @property
     def state(self) -> SessionState:
@@ -120,35 +133,38 @@ class NodeSession:
 
     @property
     def disconnected_since(self) -> Optional[datetime]:
-        """When the gateway was first found unreachable; None while it answers."""
-        return self._lost_since
+        """The time at which the current outage began, or None if the gateway is responding."""
+        return self._disconnected_since
 
     @property
-    def heard_at(self) -> float:
-        """When the gateway last answered this session; seconds since the epoch."""
-        return self._heard_at
+    def last_response_at(self) -> float:
+        """The time of the gateway's last response to this session, in seconds since the Unix epoch."""
+        return self._last_response_at
 
     @property
     def registration(self) -> Registration:
-        """The latest registration."""
-        assert self._registration is not None, "a session is made by its first registration"
+        """The gateway's response to this session's latest registration."""
+        assert self._registration is not None, "the session has not registered yet"
         return self._registration
 
     @property
-    def latest(self) -> Revision:
-        """The revision in the gateway's latest answer to this client: another one means that something has changed."""
-        return self._latest or self.registration.at
+    def latest_revision(self) -> Revision:
+        """The namespace revision from the most recent reply that the client received from the gateway."""
+        return self._latest_revision or self.registration.revision
 
     @property
     def heartbeat_interval(self) -> float:
-        """Seconds between heartbeats: what the gateway asks for, or less if less is set."""
-        return max(_SHORTEST_INTERVAL, min(self._shorter_interval, self.registration.heartbeat_interval))
+        """The interval between heartbeats, in seconds.
+
+        Defaults to the interval that the gateway specifies. A shorter value can be set; a longer value has no effect.
+        """
+        return max(_MIN_HEARTBEAT_INTERVAL, min(self._interval_override, self.registration.heartbeat_interval))
 
     @heartbeat_interval.setter
     def heartbeat_interval(self, seconds: float) -> None:
-        self._shorter_interval = seconds
+        self._interval_override = seconds
         with self._wake:
-            self._next_at = min(self._next_at, time.monotonic() + self.heartbeat_interval)
+            self._next_step_at = min(self._next_step_at, time.monotonic() + self.heartbeat_interval)
             self._wake.notify_all()
 
     @property
@@ -157,12 +173,12 @@ class NodeSession:
 
     @property
     def is_bootstrap(self) -> bool:
-        """Whether this node is told to found the cluster."""
+        """Whether this node must bootstrap the cluster."""
         return self.registration.is_bootstrap
 
     @property
     def members(self) -> Tuple[Node, ...]:
-        """The other nodes as of the latest registration."""
+        """The namespace's nodes as of the latest registration, excluding this node."""
         return self.registration.members
 
     @property
@@ -170,18 +186,20 @@ class NodeSession:
         """The leader as of the latest registration."""
         return self.registration.leader
 
-    def joined(self) -> None:
-        """Says that this node has founded or joined the cluster of its epoch.
+    def mark_joined(self) -> None:
+        """Records that this node has bootstrapped or joined the cluster of its current epoch.
 
-        When the session registers again, it is never told to found another one, even by a gateway that lost its state;
-        a reset by an operator undoes this.
+        If the session registers again later, the node is never chosen to bootstrap, even by a gateway that has lost its
+        state. This prevents a second cluster from forming. The node stops counting as a member when an operator resets
+        the namespace's bootstrap state.
         """
-        self._member_of_epoch = self.registration.at.epoch
+        self._member_of_epoch = self.registration.revision.epoch
 
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
-        """Reports who leads, with the Raft term of the election. Raises GatewayError.
+        """Reports the leader to the gateway, optionally with the leader's Raft term. Raises GatewayError.
 
-        An accepted report with a term also says what :meth:`joined` does.
+        If ``term`` is given and the gateway accepts the report, this node is also marked as a cluster member, as if
+        :meth:`mark_joined` had been called.
         """
         request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._incarnation)
         if term is not None:
@@ -198,62 +216,67 @@ class NodeSession:
         capabilities: Optional[Sequence[str]] = None,
         metadata: Optional[Mapping[str, str]] = None,
     ) -> Registration:
-        """Replaces what is given, and registers it.
+        """Updates the node's details and sends them to the gateway. An argument of None leaves that detail unchanged.
 
-        Raises GatewayError; after an outage the next registration has the new details, after a refusal the old ones.
+        Raises GatewayError. After a transient failure, the next registration sends the new details. After any other
+        failure, the previous details are restored.
         """
-        with self._turn:
+        with self._call_lock:
             self._require_open()
-            before = (self._address, self._capabilities, self._metadata)
+            previous = (self._address, self._capabilities, self._metadata)
             self._address = self._address if address is None else address
             self._capabilities = self._capabilities if capabilities is None else list(capabilities)
             self._metadata = self._metadata if metadata is None else dict(metadata)
             try:
-                updated = self._attempt(self._calls.timeout)
+                updated = self._register(self._calls.timeout)
             except GatewayError as e:
                 if not e.is_transient:
-                    self._address, self._capabilities, self._metadata = before
+                    self._address, self._capabilities, self._metadata = previous
                 raise
-            if updated.at.epoch > self.registration.at.epoch:
-                self._plan(0.0)  # the next heartbeat finds the session's epoch ended
+            if updated.revision.epoch > self.registration.revision.epoch:
+                # A new epoch has begun. Send a heartbeat now; its response will make the session register again.
+                self._schedule(0.0)
             else:
-                self._registered(updated)
+                self._on_registered(updated)
         return updated
 
     def heartbeat(self) -> bool:
-        """Sends a heartbeat now; returns whether it was acknowledged. Raises GatewayError.
+        """Sends a heartbeat immediately, and returns whether it was acknowledged. Raises GatewayError.
 
-        After ``close(remove=False)`` it still renews the lease, and never registers again.
+        After ``close(remove=False)``, this method still renews the lease, but never registers the node again.
         """
-        with self._turn:
+        with self._call_lock:
             if self._state is SessionState.CLOSED:
                 reply = self._calls.call(HEARTBEAT, self._heartbeat_request())
-                self._latest = Revision.of(reply)
-                self._heard_at = time.time()
+                self._latest_revision = Revision.of(reply)
+                self._last_response_at = time.time()
                 return bool(reply.status == "acknowledged")
             self._require_open()
-            return self._beat()
+            return self._send_heartbeat()
 
     def _require_open(self) -> None:
-        if self._state.is_over:
-            raise ValueError(f"the session of node {self._node_id} is over: {self._state.value}")
+        if self._state.is_terminal:
+            raise ValueError(f"the session of node {self._node_id} has ended with state {self._state.value}")
 
     def close(self, remove: bool = True) -> None:
-        """Ends the session and its thread; removes the node unless told otherwise. Does not raise."""
-        was_open = self._become(SessionState.CLOSED)
+        """Closes the session and stops its thread. Also removes the node, unless ``remove`` is false. Never raises."""
+        was_open = self._transition_to(SessionState.CLOSED)
         with self._wake:
             self._wake.notify_all()
         self._heartbeats.close()
         if self._thread.is_alive() and self._thread is not threading.current_thread():
-            self._thread.join()  # first: a registration under way would put the node back
+            # Wait for the thread before removing the node, because a registration in flight could add the node again.
+            self._thread.join()
         if was_open and remove:
             try:
                 self._calls.call(
                     REMOVE_NODE, pb.RemoveNodeRequest(node_id=self._node_id, incarnation=self._incarnation)
                 )
             except (GatewayError, CredentialsError, ValueError) as e:
-                _log.info("Node %s could not be removed, its lease will expire: %s", self._node_id, e)
-        self._when_over(self)
+                _log.info(
+                    "Node %s could not deregister, so it stays registered until its lease expires: %s", self._node_id, e
+                )
+        self._on_end(self)
 
     def __enter__(self) -> "NodeSession":
         return self
@@ -261,25 +284,25 @@ class NodeSession:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    # --- the session's work ---
+    # --- Internals ---
 
-    def join(self, patience: float) -> None:
-        """Registers for the first time, on the caller's thread, and starts the session's own."""
-        ends = time.monotonic() + patience
-        deadline = self._calls.timeout
+    def start(self, timeout: float) -> None:
+        """Registers for the first time on the caller's thread, then starts the session's thread."""
+        give_up_at = time.monotonic() + timeout
+        call_timeout = self._calls.timeout
         while True:
             try:
-                with self._turn:
-                    self._registered(self._attempt(deadline))
+                with self._call_lock:
+                    self._on_registered(self._register(call_timeout))
                 break
             except GatewayError as e:
-                pause = self._pause(e, _LONGEST_PAUSE_OF_JOIN)
-                if not e.is_transient or time.monotonic() + pause >= ends:
+                delay = self._backoff(e, _MAX_REGISTER_BACKOFF)
+                if not e.is_transient or time.monotonic() + delay >= give_up_at:
                     raise
-                _log.info("Node %s is not registered yet, next attempt in %.1f s: %s", self._node_id, pause, e)
-                time.sleep(pause)
-                deadline = max(_SHORTEST_DEADLINE, min(self._calls.timeout, ends - time.monotonic()))
-        self._calls.observe(self._saw)
+                _log.info("Node %s could not register; retrying in %.1f s: %s", self._node_id, delay, e)
+                time.sleep(delay)
+                call_timeout = max(_MIN_CALL_TIMEOUT, min(self._calls.timeout, give_up_at - time.monotonic()))
+        self._calls.add_observer(self._on_revision)
         self._thread.start()
 
     def _run(self) -> None:
@@ -287,86 +310,93 @@ class NodeSession:
             while self._wait():
                 self._step()
         finally:
-            self._calls.forget(self._saw)
+            self._calls.remove_observer(self._on_revision)
             self._heartbeats.close()
             if self._state is not SessionState.CLOSED:
-                self._when_over(self)
+                self._on_end(self)
 
     def _wait(self) -> bool:
-        """Returns whether the session goes on, once the next step is due."""
+        """Blocks until the next heartbeat or registration is due. Returns False if the session ends first."""
         with self._wake:
-            while not self._state.is_over:
-                left = self._next_at - time.monotonic()
-                if left <= 0:
-                    self._next_at = float("inf")
+            while not self._state.is_terminal:
+                remaining = self._next_step_at - time.monotonic()
+                if remaining <= 0:
+                    self._next_step_at = float("inf")
                     return True
                 fault = self._stamp_at_fault
-                self._wake.wait(left if fault is None else min(left, _LOOK_AT_FILES))
-                if fault is not None and self._calls.connections.credentials.stamp_of_all() != fault:
+                self._wake.wait(remaining if fault is None else min(remaining, _FILE_POLL_INTERVAL))
+                if fault is not None and self._calls.connections.credentials.stamp_with_token() != fault:
                     return True
         return False
 
     def _step(self) -> None:
-        """Makes one call and plans the next. Never raises, since that would silently stop the heartbeats."""
-        stamp = self._calls.connections.credentials.stamp_of_all()
+        """Sends one heartbeat or registration, and schedules the next.
+
+        Never raises, because an exception would terminate the session's thread and silently stop the heartbeats.
+        """
+        stamp = self._calls.connections.credentials.stamp_with_token()
         self._stamp_at_fault = None
         try:
-            with self._turn:
+            with self._call_lock:
                 if self._state is SessionState.REGISTERED:
-                    self._beat()
+                    self._send_heartbeat()
                 else:
-                    self._registered(self._attempt(self._deadline()))
-            self._warn_of_ends()
+                    self._on_registered(self._register(self._call_timeout()))
+            self._warn_about_expiry()
         except (GatewayError, CredentialsError) as e:
-            if not self._state.is_over:
-                self._troubled_by(e, stamp)
+            if not self._state.is_terminal:
+                self._on_failure(e, stamp)
         except Exception:  # pylint: disable=broad-except
-            if not self._state.is_over:
-                _log.exception("A step of node %s's session failed; the session goes on", self._node_id)
-                self._plan(self.heartbeat_interval)
+            if not self._state.is_terminal:
+                _log.exception("Unexpected error in the session of node %s; the session continues", self._node_id)
+                self._schedule(self.heartbeat_interval)
 
-    def _beat(self) -> bool:
-        reply = self._heartbeats.beat(self._heartbeat_request(), self._deadline())
-        self._answered()
-        known = self.registration
+    def _send_heartbeat(self) -> bool:
+        reply = self._heartbeats.send(self._heartbeat_request(), self._call_timeout())
+        self._on_response()
+        current = self.registration
         if reply.status != "acknowledged":
-            self._ended(reply)
+            self._on_heartbeat_refused(reply)
             return False
-        if reply.epoch > known.at.epoch:
-            self._anew(self._is_of_ended_epoch(Revision.of(reply)))
+        if reply.epoch > current.revision.epoch:
+            self._register_again(self._is_newer_epoch(Revision.of(reply)))
         else:
-            self._plan(self._jittered(self.heartbeat_interval))
+            self._schedule(self._jittered(self.heartbeat_interval))
         return True
 
-    def _is_of_ended_epoch(self, at: Revision) -> bool:
-        """Within one registry a higher epoch means that the cluster of the session's is gone, or never was."""
-        known = self._registration
-        return known is not None and at.registry_id == known.at.registry_id and at.epoch > known.at.epoch
+    def _is_newer_epoch(self, revision: Revision) -> bool:
+        """Returns whether the revision has the same registry id as the session's registration, but a later epoch.
 
-    def _ended(self, reply: pb.HeartbeatResponse) -> None:
-        why = reply.ended
-        if why == pb.REPLACED:
-            self._over(SessionState.REPLACED, self._listener.replaced)
-        elif why == pb.REMOVED:
-            self._over(SessionState.REMOVED, self._listener.removed)
+        A later epoch means that the cluster that this node registered for was reset or was never formed. The node is
+        therefore no longer a member of that cluster.
+        """
+        known = self._registration.revision if self._registration is not None else None
+        return known is not None and revision.registry_id == known.registry_id and revision.epoch > known.epoch
+
+    def _on_heartbeat_refused(self, reply: pb.HeartbeatResponse) -> None:
+        cause = reply.ended
+        if cause == pb.REPLACED:
+            self._terminate(SessionState.REPLACED, self._listener.replaced)
+        elif cause == pb.REMOVED:
+            self._terminate(SessionState.REMOVED, self._listener.removed)
         else:
-            self._anew(why == pb.RESET or self._is_of_ended_epoch(Revision.of(reply)))
+            self._register_again(cause == pb.RESET or self._is_newer_epoch(Revision.of(reply)))
 
-    def _over(self, state: SessionState, tell: Callable[[], None]) -> None:
-        if self._become(state):
-            _log.warning("Node %s's session is over: it was %s", self._node_id, state.value)
-            self._tell(tell)
+    def _terminate(self, state: SessionState, callback: Callable[[], None]) -> None:
+        if self._transition_to(state):
+            _log.warning("The session of node %s has ended with state %s", self._node_id, state.value)
+            self._notify(callback)
 
-    def _anew(self, membership_is_void: bool) -> None:
+    def _register_again(self, membership_is_void: bool) -> None:
         if membership_is_void:
             self._member_of_epoch = 0
         self._incarnation = _fresh_incarnation()
         self._in_doubt = False
-        if self._become(SessionState.REJOINING):
-            _log.info("Node %s's registration is over; it registers anew", self._node_id)
-            self._registered(self._attempt(self._deadline()))
+        if self._transition_to(SessionState.REJOINING):
+            _log.info("The registration of node %s is no longer valid; registering again", self._node_id)
+            self._on_registered(self._register(self._call_timeout()))
 
-    def _attempt(self, timeout: float) -> Registration:
+    def _register(self, timeout: float) -> Registration:
         request = pb.RegisterNodeRequest(
             node_id=self._node_id,
             ip_address=self._address[0],
@@ -380,127 +410,152 @@ class NodeSession:
             reply = self._calls.call(REGISTER_NODE, request, timeout)
         except GatewayError as e:
             if self._in_doubt and e.code == "FAILED_PRECONDITION":
-                return self._after_doubt(e, timeout)
+                return self._resolve_in_doubt(e, timeout)
             self._in_doubt = self._in_doubt or e.is_transient
             raise
         self._in_doubt = False
         return Registration.of(request.incarnation, reply)
 
-    def _after_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
-        """An earlier attempt did arrive, and its session has ended since. A successor is not displaced."""
-        reply = self._calls.call(HEARTBEAT, self._heartbeat_request(), self._deadline())
+    def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
+        """Handles the case in which a registration's reply was lost, and the gateway then refused the retry.
+
+        The refusal means that the first attempt did create a session, which has since ended. This method sends a
+        heartbeat to find out why. If another process replaced the session or an operator removed the node, the method
+        raises ``refusal``. If the session ended for any other reason, the method registers again with a new session id
+        (incarnation).
+        """
+        reply = self._calls.call(HEARTBEAT, self._heartbeat_request(), self._call_timeout())
         self._in_doubt = False
         if reply.ended in (pb.REPLACED, pb.REMOVED):
-            self._ended(reply)
+            self._on_heartbeat_refused(reply)
             raise refusal
-        if reply.ended == pb.RESET or self._is_of_ended_epoch(Revision.of(reply)):
+        if reply.ended == pb.RESET or self._is_newer_epoch(Revision.of(reply)):
             self._member_of_epoch = 0
         self._incarnation = _fresh_incarnation()
-        return self._attempt(timeout)
+        return self._register(timeout)
 
     def _heartbeat_request(self) -> pb.HeartbeatRequest:
         return pb.HeartbeatRequest(node_id=self._node_id, incarnation=self._incarnation)
 
-    def _registered(self, now: Registration) -> None:
-        if self._member_of_epoch != 0 and self._is_of_ended_epoch(now.at):
-            # Registered as a member of a cluster that was reset meanwhile: nobody would found the next one.
-            self._registration = now
-            self._anew(True)
+    def _on_registered(self, registration: Registration) -> None:
+        if self._member_of_epoch != 0 and self._is_newer_epoch(registration.revision):
+            # The node registered as a member of a cluster that has since been reset. The gateway never chooses an
+            # existing member to bootstrap, so if all nodes stayed members, none would bootstrap the next cluster.
+            # Register again as a new node.
+            self._registration = registration
+            self._register_again(True)
             return
-        self._registration = now
-        self._latest = now.at
-        if not self._become(SessionState.REGISTERED):
+        self._registration = registration
+        self._latest_revision = registration.revision
+        if not self._transition_to(SessionState.REGISTERED):
             return
-        self._answered()
-        self._tell(lambda: self._listener.registered(now))
-        self._plan(self._jittered(self.heartbeat_interval))
+        self._on_response()
+        self._notify(lambda: self._listener.registered(registration))
+        self._schedule(self._jittered(self.heartbeat_interval))
 
-    def _saw(self, at: Revision) -> None:
-        """Checks at once if any reply shows a higher epoch than the session's."""
-        self._latest = at
-        if self._state is SessionState.REGISTERED and at.epoch > self.registration.at.epoch:
-            self._plan(0.0)
+    def _on_revision(self, revision: Revision) -> None:
+        """Handles the revision from any reply. Schedules an immediate heartbeat if a new epoch has begun."""
+        self._latest_revision = revision
+        if self._state is SessionState.REGISTERED and revision.epoch > self.registration.revision.epoch:
+            self._schedule(0.0)
 
-    def _stream_broke(self, why: GatewayError) -> None:
-        """Beats soon, which opens the next stream. On the stream's thread."""
+    def _on_stream_broken(self, cause: GatewayError) -> None:
+        """Schedules an early heartbeat, which opens a new stream. Runs on the stream's reader thread."""
         if self._state is SessionState.REGISTERED:
-            self._heed(why)
-            self._plan(min(_FIRST_PAUSE * random.uniform(0.2, 1.0), self.heartbeat_interval))
+            self._honor_retry_delay(cause)
+            self._schedule(min(_INITIAL_BACKOFF * random.uniform(0.2, 1.0), self.heartbeat_interval))
 
-    def _troubled_by(self, why: Failure, stamp: object) -> None:
-        """Keeps trying. The stamp is the files' before the failed attempt: a change since then ends a long pause."""
-        if self._lost_since is None:
-            self._lost_since = datetime.now(timezone.utc)
-        if str(why) not in self._troubles:
-            self._troubles.add(str(why))
-            _log.warning("Node %s has lost its gateway and keeps trying: %s", self._node_id, why)
-            self._tell(lambda: self._listener.connection_lost(why))
-        if isinstance(why, GatewayError) and not why.needs_mending:
-            self._heed(why)
-            self._plan(self._pause(why, self.heartbeat_interval))
+    def _on_failure(self, cause: Failure, stamp: object) -> None:
+        """Reports a failure and schedules a retry.
+
+        ``stamp`` identifies the version of the credential files before the failed attempt. If the failure needs
+        intervention, the session retries after a long backoff, or as soon as the files no longer match ``stamp``.
+        """
+        if self._disconnected_since is None:
+            self._disconnected_since = datetime.now(timezone.utc)
+        if str(cause) not in self._reported_errors:
+            self._reported_errors.add(str(cause))
+            _log.warning("A call from node %s to the gateway failed; retrying: %s", self._node_id, cause)
+            self._notify(lambda: self._listener.connection_lost(cause))
+        if isinstance(cause, GatewayError) and not cause.needs_intervention:
+            self._honor_retry_delay(cause)
+            self._schedule(self._backoff(cause, self.heartbeat_interval))
         else:
             self._stamp_at_fault = stamp
-            self._plan(_PERMANENT_PAUSE * random.uniform(0.8, 1.2))
+            self._schedule(_LONG_BACKOFF * random.uniform(0.8, 1.2))
 
-    def _answered(self) -> None:
+    def _on_response(self) -> None:
         self._failures = 0
-        self._heard_at = time.time()
-        if self._troubles:
-            self._troubles.clear()
-            self._lost_since = None
-            _log.info("Node %s has its gateway again", self._node_id)
-            self._tell(self._listener.connection_back)
+        self._last_response_at = time.time()
+        if self._reported_errors:
+            self._reported_errors.clear()
+            self._disconnected_since = None
+            _log.info("Node %s has reconnected to the gateway", self._node_id)
+            self._notify(self._listener.connection_restored)
 
-    def _warn_of_ends(self) -> None:
+    def _warn_about_expiry(self) -> None:
         connections = self._calls.connections
-        ends: List[Tuple[Path, Optional[datetime], float]] = [
-            (connections.credentials.certificate, connections.certificate_ends, _ENDS_SOON),
-            # Tokens live minutes or hours: what counts is that nobody has renewed one in time for the next heartbeats.
-            (connections.token.path, connections.token.ends, 3 * self.heartbeat_interval),
+        expiries: List[Tuple[Path, Optional[datetime], float]] = [
+            (connections.credentials.certificate, connections.certificate_expires_at, _CERTIFICATE_WARNING_SECONDS),
+            # Tokens are short-lived, so warning a day ahead would be noise. Warn three heartbeat intervals ahead.
+            (connections.token.path, connections.token.expires_at, 3 * self.heartbeat_interval),
         ]
-        for path, at, soon in ends:
-            if at is not None and (path, at) not in self._warned and time.time() > at.timestamp() - soon:
-                self._warned.add((path, at))
-                _log.warning("%s ends at %s", path, at.isoformat())
-                self._tell(functools.partial(self._listener.credentials_end_soon, str(path), at))
+        for path, expires_at, margin in expiries:
+            if (
+                expires_at is not None
+                and (path, expires_at) not in self._warned
+                and time.time() > expires_at.timestamp() - margin
+            ):
+                self._warned.add((path, expires_at))
+                _log.warning("%s expires at %s and has not been renewed yet", path, expires_at.isoformat())
+                self._notify(functools.partial(self._listener.credentials_expire_soon, str(path), expires_at))
 
-    def _tell(self, news: Callable[[], None]) -> None:
+    def _notify(self, callback: Callable[[], None]) -> None:
         try:
-            news()
+            callback()
         except Exception:  # pylint: disable=broad-except
-            _log.exception("A listener of node %s's session raised; the session goes on", self._node_id)
+            _log.exception("The session listener of node %s raised an exception; the session continues", self._node_id)
 
-    def _become(self, state: SessionState) -> bool:
+    def _transition_to(self, state: SessionState) -> bool:
         with self._wake:
-            if self._state.is_over:
+            if self._state.is_terminal:
                 return False
             self._state = state
             return True
 
-    def _plan(self, delay: float) -> None:
-        """Plans the next step, but never sooner than the gateway asked."""
+    def _schedule(self, delay: float) -> None:
+        """Schedules the next heartbeat or registration to run in ``delay`` seconds.
+
+        If the gateway has requested a retry delay that ends later, that delay is used instead.
+        """
         with self._wake:
-            self._next_at = max(time.monotonic() + delay, self._quiet_until)
+            self._next_step_at = max(time.monotonic() + delay, self._retry_not_before)
             self._wake.notify_all()
 
-    def _heed(self, refusal: GatewayError) -> None:
+    def _honor_retry_delay(self, refusal: GatewayError) -> None:
         if refusal.retry_after is not None:
             with self._wake:
-                self._quiet_until = max(self._quiet_until, time.monotonic() + refusal.retry_after)
+                self._retry_not_before = max(self._retry_not_before, time.monotonic() + refusal.retry_after)
 
-    def _pause(self, failure: GatewayError, longest: float) -> float:
-        """Doubles with each failure, half of it random."""
-        wait: float = min(longest, _FIRST_PAUSE * 2 ** min(self._failures, 20)) * random.uniform(0.5, 1.0)
+    def _backoff(self, failure: GatewayError, max_delay: float) -> float:
+        """Returns the seconds to wait before the next retry, using exponential backoff with jitter.
+
+        The result is never shorter than the retry delay that the gateway requested.
+        """
+        delay: float = min(max_delay, _INITIAL_BACKOFF * 2 ** min(self._failures, 20)) * random.uniform(0.5, 1.0)
         self._failures += 1
-        return max(wait, failure.retry_after or 0.0)
+        return max(delay, failure.retry_after or 0.0)
 
-    def _deadline(self) -> float:
-        """A heartbeat that takes longer than the interval, or than any other call may, is better tried again."""
-        return min(self._calls.timeout, max(_SHORTEST_DEADLINE, self.heartbeat_interval))
+    def _call_timeout(self) -> float:
+        """Returns the timeout of a background call, in seconds.
+
+        The timeout is at most about one heartbeat interval, so that a call that hangs does not delay the next attempt.
+        """
+        return min(self._calls.timeout, max(_MIN_CALL_TIMEOUT, self.heartbeat_interval))
 
     @staticmethod
     def _jittered(interval: float) -> float:
-        """Nodes that started together drift apart."""
+        """Adds up to 10% of jitter, so that nodes that started together do not send heartbeats in lockstep."""
         return interval * random.uniform(0.9, 1.1)
 
 

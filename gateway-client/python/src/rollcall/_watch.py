@@ -1,4 +1,4 @@
-"""Follows a namespace: a view that is kept up to date, and each change."""
+"""Watches a namespace: maintains an up-to-date view of it, and yields each change."""
 
 import logging
 import random
@@ -16,26 +16,27 @@ from ._model import Node, Revision, conflict_text
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
-_FIRST_PAUSE = 0.25
-_LONGEST_PAUSE = 10.0
-_PERMANENT_PAUSE = 300.0
+_INITIAL_BACKOFF = 0.25
+_MAX_BACKOFF = 10.0
+_LONG_BACKOFF = 300.0
 
 
 @dataclass(frozen=True)
 class ClusterView:
-    """The namespace at one revision.
+    """The state of the namespace at one revision.
 
-    ``leader_id``, ``founder_id`` 0: none. ``is_founded``: somebody has confirmed that the founder founded the cluster.
-    ``confirmed_at`` is when the gateway last said that this is the present state.
+    ``leader_id`` and ``bootstrap_node_id`` are 0 if there is no such node. ``is_bootstrapped`` is true once the choice
+    of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which the gateway
+    last confirmed that this state is current.
     """
 
     nodes: Mapping[int, Node]
     leader_id: int
     term: int
     conflict: Optional[str]
-    founder_id: int
-    is_founded: bool
-    at: Revision
+    bootstrap_node_id: int
+    is_bootstrapped: bool
+    revision: Revision
     confirmed_at: datetime
 
     @property
@@ -44,15 +45,20 @@ class ClusterView:
 
     @property
     def age(self) -> float:
-        """Seconds since the gateway last confirmed it; above 30 the gateway is most likely away."""
+        """The time in seconds since the gateway last confirmed that this view is current.
+
+        An age of more than 30 seconds suggests that the gateway is unreachable.
+        """
         return (datetime.now(timezone.utc) - self.confirmed_at).total_seconds()
 
 
 @dataclass(frozen=True)
 class Change:
-    """What happened: ``snapshot``, ``node`` (joined or changed), ``gone``, ``leader`` or ``bootstrap``.
+    """A change to the namespace.
 
-    ``node`` is set for ``node``, ``node_id`` for ``gone``; ``view`` is the namespace after it.
+    ``kind`` is one of "snapshot", "node", "removed", "leader" or "bootstrap". If the kind is "node", the field ``node``
+    holds the node that joined or changed. If the kind is "removed", ``node_id`` identifies the removed node. ``view``
+    is the state after the change.
     """
 
     kind: str
@@ -61,35 +67,36 @@ class Change:
     node_id: int = 0
 
 
-class _Gap(Exception):
-    """The stream left something out."""
+class _GapError(Exception):
+    """The watch stream skipped a revision or is otherwise inconsistent, so a new snapshot is needed."""
 
 
 class ClusterWatch:
-    """Iterates over the changes of a namespace, the first of which is a snapshot.
+    """Iterates over the changes of a namespace, starting with a snapshot.
 
-    Iterating blocks until the next change, and goes on after an outage: with the changes since, or with a new snapshot
-    if the gateway does not have them any more. One thread iterates; any thread closes, which ends the iteration.
+    Iteration blocks until the next change. After an outage, the watch delivers the changes that it missed, or a new
+    snapshot if the gateway no longer retains those changes. Only one thread may iterate. Any thread may call close(),
+    which stops the iteration.
     """
 
-    def __init__(self, calls: Calls, when_closed: Callable[["ClusterWatch"], None]) -> None:
+    def __init__(self, calls: Calls, on_close: Callable[["ClusterWatch"], None]) -> None:
         self._calls = calls
-        self._when_closed = when_closed
+        self._on_close = on_close
         self._view: Optional[ClusterView] = None
         self._lock = threading.Lock()
         self._closed = threading.Event()
         self._stream: Any = None
-        self._trouble: Optional[str] = None
+        self._disconnect_reason: Optional[str] = None
 
     @property
     def view(self) -> Optional[ClusterView]:
-        """The latest view; None until the first snapshot. It stays readable during an outage."""
+        """The latest view, or None before the first snapshot. The view remains readable during an outage."""
         return self._view
 
     @property
-    def trouble(self) -> Optional[str]:
-        """Why the watch has no connection now; None if it has."""
-        return self._trouble
+    def disconnect_reason(self) -> Optional[str]:
+        """The reason why the watch is currently disconnected, or None if it is connected."""
+        return self._disconnect_reason
 
     def close(self) -> None:
         self._closed.set()
@@ -97,7 +104,7 @@ class ClusterWatch:
             stream = self._stream
         if stream is not None:
             stream.cancel()
-        self._when_closed(self)
+        self._on_close(self)
 
     def __enter__(self) -> "ClusterWatch":
         return self
@@ -107,108 +114,108 @@ class ClusterWatch:
 
     def __iter__(self) -> Iterator[Change]:
         failures = 0
-        is_trusted = True
+        can_resume = True
         while not self._closed.is_set():
-            pause = _LONGEST_PAUSE
-            stamp = self._calls.connections.credentials.stamp_of_all()
+            max_delay = _MAX_BACKOFF
+            stamp = self._calls.connections.credentials.stamp_with_token()
             try:
-                for change in self._follow(is_trusted):
-                    failures, is_trusted, self._trouble = 0, True, None
+                for change in self._read_stream(can_resume):
+                    failures, can_resume, self._disconnect_reason = 0, True, None
                     if change is not None:
                         yield change
-                why = "the gateway ended the stream"
-            except _Gap as e:
-                is_trusted = False
-                why = f"the gateway left something out, the view is taken anew: {e}"
+                cause = "the gateway closed the stream"
+            except _GapError as e:
+                can_resume = False
+                cause = f"the watch stream is inconsistent ({e}); requesting a new snapshot"
             except GatewayError as e:
-                why = str(e)
-                if e.needs_mending:
-                    pause, failures = _PERMANENT_PAUSE, 20
-                pause = max(pause, e.retry_after or 0.0)
+                cause = str(e)
+                if e.needs_intervention:
+                    max_delay, failures = _LONG_BACKOFF, 20
+                max_delay = max(max_delay, e.retry_after or 0.0)
             except CredentialsError as e:
-                why, pause, failures = str(e), _PERMANENT_PAUSE, 20
+                cause, max_delay, failures = str(e), _LONG_BACKOFF, 20
             if not self._closed.is_set():
-                if why != self._trouble:
-                    _log.info("A watch lost the gateway and tries to go on: %s", why)
-                self._trouble = why
-                self._pause(min(pause, _FIRST_PAUSE * 2 ** min(failures, 20)) * random.uniform(0.5, 1.0), stamp)
+                if cause != self._disconnect_reason:
+                    _log.info("The watch is disconnected from the gateway; retrying: %s", cause)
+                self._disconnect_reason = cause
+                self._sleep(min(max_delay, _INITIAL_BACKOFF * 2 ** min(failures, 20)) * random.uniform(0.5, 1.0), stamp)
                 failures += 1
 
-    def _pause(self, seconds: float, stamp: object) -> None:
-        """Waits, less long if the files are not those of the stamp any more."""
-        ends = time.monotonic() + seconds
-        while time.monotonic() < ends and not self._closed.wait(min(1.0, max(0.0, ends - time.monotonic()))):
-            if self._calls.connections.credentials.stamp_of_all() != stamp:
+    def _sleep(self, seconds: float, stamp: object) -> None:
+        """Sleeps for the given time, but returns early if the watch is closed or the credential files change."""
+        deadline = time.monotonic() + seconds
+        while time.monotonic() < deadline and not self._closed.wait(min(1.0, max(0.0, deadline - time.monotonic()))):
+            if self._calls.connections.credentials.stamp_with_token() != stamp:
                 return
 
-    def _follow(self, is_trusted: bool) -> Iterator[Optional[Change]]:
-        """Follows one stream to its end; yields None for a message that changes nothing."""
-        known = self._view if is_trusted else None
+    def _read_stream(self, can_resume: bool) -> Iterator[Optional[Change]]:
+        """Yields the changes from one stream until the stream closes. Yields None for a message without a change."""
+        previous_view = self._view if can_resume else None
         request = pb.WatchNodesRequest()
-        if known is not None:
-            request.after_revision = known.at.number
-            request.registry_id = known.at.registry_id
-            request.branch = known.at.branch
-        taken = _Taken(known)
+        if previous_view is not None:
+            request.after_revision = previous_view.revision.number
+            request.registry_id = previous_view.revision.registry_id
+            request.branch = previous_view.revision.branch
+        builder = _ViewBuilder(previous_view)
         with self._calls.connections.preferred() as connection:
             stream = self._calls.watch(connection, request)
             with self._lock:
                 self._stream = stream
-            connection.hold(stream)
+            connection.track_stream(stream)
             try:
                 if self._closed.is_set():
                     stream.cancel()
                 for message in stream:
-                    changes = taken.take(message)
-                    self._calls.answered(connection, message)
-                    if taken.view is not None:
-                        self._view = taken.view
+                    changes = builder.apply(message)
+                    self._calls.record_reply(connection, message)
+                    if builder.view is not None:
+                        self._view = builder.view
                     yield from changes
                     if not changes:
                         yield None
             except grpc.RpcError as e:
                 if self._closed.is_set():
                     return
-                raise self._calls.failed(connection, e) from e
+                raise self._calls.record_failure(connection, e) from e
             finally:
                 stream.cancel()
-                connection.release(stream)
+                connection.untrack_stream(stream)
                 with self._lock:
                     self._stream = None
 
 
-class _Taken:
-    """Builds the view from a stream's messages, and refuses a stream with a gap."""
+class _ViewBuilder:
+    """Builds the view from the messages of a watch stream, and raises _GapError if the stream has a gap."""
 
-    def __init__(self, known: Optional[ClusterView]) -> None:
-        self.view = known
-        self._awaits_snapshot = known is None
+    def __init__(self, previous_view: Optional[ClusterView]) -> None:
+        self.view = previous_view
+        self._awaits_snapshot = previous_view is None
         self._parts: Dict[int, Node] = {}
-        self._parts_at: Optional[Revision] = None
+        self._parts_revision: Optional[Revision] = None
 
-    def take(self, message: pb.WatchNodesResponse) -> List[Change]:
-        at = Revision.of(message)
+    def apply(self, message: pb.WatchNodesResponse) -> List[Change]:
+        revision = Revision.of(message)
         event = message.WhichOneof("event")
         if event == "resync":
-            _log.info("The gateway sends a new snapshot: %s", message.resync.reason)
+            _log.info("The gateway is sending a new snapshot: %s", message.resync.reason)
             self._awaits_snapshot = True
-            self._parts, self._parts_at = {}, None
+            self._parts, self._parts_revision = {}, None
             return []
         if event == "snapshot":
-            return self._part(message.snapshot, at)
+            return self._apply_snapshot_part(message.snapshot, revision)
         if event == "changes":
-            return self._changes(message.changes.changes, at)
+            return self._apply_changes(message.changes.changes, revision)
         if event == "progress":
-            self._same_as(at)
+            self._apply_progress(revision)
             return []
-        raise _Gap("a message that this client has no word for")
+        raise _GapError("received an unknown kind of message")
 
-    def _part(self, part: pb.WatchSnapshot, at: Revision) -> List[Change]:
+    def _apply_snapshot_part(self, part: pb.WatchSnapshot, revision: Revision) -> List[Change]:
         if not self._awaits_snapshot:
-            raise _Gap("a snapshot that was not announced")
-        if self._parts_at not in (None, at):
-            raise _Gap(f"a snapshot of two revisions: {self._parts_at} and {at}")
-        self._parts_at = at
+            raise _GapError("received an unexpected snapshot with no resync message before it")
+        if self._parts_revision not in (None, revision):
+            raise _GapError(f"the snapshot parts have different revisions: {self._parts_revision} and {revision}")
+        self._parts_revision = revision
         self._parts.update((node.node_id, Node.of(node)) for node in part.nodes)
         if not part.complete:
             return []
@@ -218,62 +225,71 @@ class _Taken:
             part.leader.leader_id,
             part.leader.term,
             _conflict(part.leader),
-            part.bootstrap.founder_id,
+            part.bootstrap.bootstrap_node_id,
             part.bootstrap.confirmed,
-            at,
+            revision,
             datetime.now(timezone.utc),
         )
-        self._parts, self._parts_at = {}, None
+        self._parts, self._parts_revision = {}, None
         return [Change("snapshot", self.view)]
 
-    def _changes(self, messages: Any, at: Revision) -> List[Change]:
-        view = self._known()
-        last = view.at.number
-        found: List[Change] = []
+    def _apply_changes(self, messages: Any, revision: Revision) -> List[Change]:
+        view = self._require_view()
+        last = view.revision.number
+        changes: List[Change] = []
         now = datetime.now(timezone.utc)
         for message in messages:
             last += 1
             if message.revision != last:
-                raise _Gap(f"revision {message.revision} (expected: {last})")
-            view, change = _applied(view, message, replace(at, number=last), now)
-            found.append(change)
-        if not found or at.number != last or at.registry_id != self._known().at.registry_id:
-            raise _Gap(f"changes up to {last} said to be {at}")
+                raise _GapError(f"received a change at revision {message.revision} (expected: {last})")
+            view, change = _apply_change(view, message, replace(revision, number=last), now)
+            changes.append(change)
+        if not changes or revision.number != last or revision.registry_id != self._require_view().revision.registry_id:
+            raise _GapError(
+                f"the last change in a response has revision {last},"
+                f" but the response itself reports revision {revision}"
+            )
         self.view = view
-        return found
+        return changes
 
-    def _same_as(self, at: Revision) -> None:
-        mine = self._known().at
-        is_same_branch = at.branch == mine.branch or 0 in (at.branch, mine.branch)
-        if at.number != mine.number or at.registry_id != mine.registry_id or not is_same_branch:
-            raise _Gap(f"nothing new at {at} (expected: {mine})")
-        self.view = replace(self._known(), confirmed_at=datetime.now(timezone.utc))
+    def _apply_progress(self, revision: Revision) -> None:
+        current = self._require_view().revision
+        is_same_branch = revision.branch == current.branch or 0 in (revision.branch, current.branch)
+        if revision.number != current.number or revision.registry_id != current.registry_id or not is_same_branch:
+            raise _GapError(
+                f"the gateway reports that the watch has reached revision {revision},"
+                f" but this client is at revision {current}"
+            )
+        self.view = replace(self._require_view(), confirmed_at=datetime.now(timezone.utc))
 
-    def _known(self) -> ClusterView:
+    def _require_view(self) -> ClusterView:
         if self.view is None or self._awaits_snapshot:
-            raise _Gap("a snapshot was due")
+            raise _GapError("expected a snapshot, but received a different message")
         return self.view
 
 
-def _applied(view: ClusterView, message: pb.WatchChange, at: Revision, now: datetime) -> Tuple[ClusterView, Change]:
+def _apply_change(
+    view: ClusterView, message: pb.WatchChange, revision: Revision, now: datetime
+) -> Tuple[ClusterView, Change]:
     kind = message.WhichOneof("change")
-    view = replace(view, at=at, confirmed_at=now)
+    view = replace(view, revision=revision, confirmed_at=now)
     if kind == "node":
         node = Node.of(message.node)
         view = replace(view, nodes={**view.nodes, node.id: node})
         return view, Change("node", view, node=node)
-    if kind == "gone":
-        view = replace(view, nodes={key: node for key, node in view.nodes.items() if key != message.gone})
-        return view, Change("gone", view, node_id=message.gone)
+    if kind == "removed_node_id":
+        view = replace(view, nodes={key: node for key, node in view.nodes.items() if key != message.removed_node_id})
+        return view, Change("removed", view, node_id=message.removed_node_id)
     if kind == "leader":
         view = replace(
             view, leader_id=message.leader.leader_id, term=message.leader.term, conflict=_conflict(message.leader)
         )
         return view, Change("leader", view)
     if kind == "bootstrap":
-        view = replace(view, founder_id=message.bootstrap.founder_id, is_founded=message.bootstrap.confirmed)
+        bootstrap = message.bootstrap
+        view = replace(view, bootstrap_node_id=bootstrap.bootstrap_node_id, is_bootstrapped=bootstrap.confirmed)
         return view, Change("bootstrap", view)
-    raise _Gap("a change that this client has no word for")
+    raise _GapError("received an unknown kind of change")
 
 
 def _conflict(leader: pb.LeaderState) -> Optional[str]:

@@ -1,4 +1,4 @@
-"""The client of a gateway."""
+"""The entry point of the library: :class:`GatewayClient`."""
 
 import threading
 from pathlib import Path
@@ -20,22 +20,26 @@ from ._session import NodeSession, SessionListener
 from ._watch import ClusterWatch
 from .v1 import gateway_pb2 as pb
 
-_DEADLINE_SECONDS = 10.0
-_PATIENCE_SECONDS = 30.0
+_DEFAULT_CALL_TIMEOUT = 10.0
+_DEFAULT_REGISTER_TIMEOUT = 30.0
 
 
 class GatewayClient:
-    """A client of a gateway, identified by its certificate. A context manager; leaving it ends its sessions.
+    """A client for a Rollcall gateway. The client acts as the node or operator that is named in its certificate.
 
-    ``targets`` are one or more addresses ``host:port`` of one gateway or registry; each node prefers its own order,
-    goes to the next address when one fails, and goes back after five minutes if its first one serves again.
-    ``credentials`` is a directory with ``cert.pem``, ``key.pem``, ``ca.pem`` and ``token.jwt``, or
-    :class:`Credentials`; the files are read again when they change. ``server_name`` is the name in the gateway's
-    certificate if it is not the target's host. ``timeout`` is the deadline of each call in seconds, with all addresses
-    tried.
+    When the client is used as a context manager, leaving the block calls :meth:`close`.
 
-    All methods may be called from any thread. Those that call the gateway raise :class:`GatewayError` when it refuses
-    or is not reached, and :class:`CredentialsError` when a file cannot be used.
+    ``targets`` are one or more ``host:port`` addresses of gateways that serve the same registry. The client derives an
+    order of preference from its identity, and fails over to the next address when one fails. About five minutes after a
+    failover, the client returns to its first address if that address is healthy again.
+
+    ``credentials`` is a directory with ``cert.pem``, ``key.pem``, ``ca.pem`` and ``token.jwt``, or a
+    :class:`Credentials` object. The files are reloaded when they change. ``server_name`` is the name in the gateway's
+    certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline of each
+    call in seconds (0.1 to 300), including failover.
+
+    This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
+    or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.
     """
 
     def __init__(
@@ -43,16 +47,16 @@ class GatewayClient:
         targets: Union[str, Sequence[str]],
         credentials: Union[str, Path, Credentials],
         server_name: Optional[str] = None,
-        timeout: float = _DEADLINE_SECONDS,
+        timeout: float = _DEFAULT_CALL_TIMEOUT,
     ) -> None:
-        named = [targets] if isinstance(targets, str) else targets
-        listed = list(dict.fromkeys(canonical(target) for target in named))
-        if not listed:
-            raise ValueError("no target (expected: at least one host:port)")
+        requested = [targets] if isinstance(targets, str) else targets
+        addresses = list(dict.fromkeys(canonical(target) for target in requested))
+        if not addresses:
+            raise ValueError("no target address was given (expected: at least one host:port)")
         if not 0.1 <= timeout <= 300:
             raise ValueError(f"timeout: {timeout} (expected: 0.1 to 300 seconds)")
         files = credentials if isinstance(credentials, Credentials) else Credentials.from_directory(credentials)
-        self._connections = Connections(listed, files, server_name)
+        self._connections = Connections(addresses, files, server_name)
         self._calls = Calls(self._connections, timeout)
         self._lock = threading.Lock()
         self._open: List[Any] = []
@@ -60,12 +64,12 @@ class GatewayClient:
 
     @property
     def namespace(self) -> str:
-        """The namespace in the certificate."""
+        """The namespace that is named in the client's certificate."""
         return self._connections.identity.namespace
 
     @property
     def node_id(self) -> Optional[int]:
-        """The node id in the certificate; None for an operator."""
+        """The node id in the client's certificate, or None if the certificate belongs to an operator."""
         return self._connections.identity.node_id
 
     def register(
@@ -76,19 +80,21 @@ class GatewayClient:
         metadata: Optional[Mapping[str, str]] = None,
         member_of_epoch: int = 0,
         listener: Optional[SessionListener] = None,
-        patience: float = _PATIENCE_SECONDS,
+        timeout: float = _DEFAULT_REGISTER_TIMEOUT,
     ) -> NodeSession:
-        """Registers the node that the certificate names under ``host:port``, and keeps it registered.
+        """Registers the node that the client's certificate identifies, and keeps the node registered.
 
-        The latest registration of a node wins: an older session of it ends. ``member_of_epoch`` other than 0: the node
-        belongs to the cluster founded in that epoch, and is never told to found one. A refusal, or a fault that only
-        new files or another address can mend, raises at once; an outage does when another attempt would begin more than
-        ``patience`` seconds after the first.
+        ``host`` and ``port`` are the node's own address. The registration ends any earlier session of the same node.
+        A nonzero ``member_of_epoch`` declares that the node already belongs to the cluster that was bootstrapped in
+        that epoch. Such a node is never told to bootstrap.
+
+        Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
+        failures are raised immediately.
         """
         node_id = self.node_id
         if node_id is None:
-            who = self._connections.identity.uri
-            raise ValueError(f"{who} is no node (expected: a node's certificate, to register)")
+            identity = self._connections.identity.uri
+            raise ValueError(f"{identity} is not a node; registering requires a node certificate")
         session = NodeSession(
             self._calls,
             node_id,
@@ -99,7 +105,7 @@ class GatewayClient:
             listener or SessionListener(),
             self._forget,
         )
-        session.join(patience)
+        session.start(timeout)
         with self._lock:
             is_closed = self._is_closed
             if not is_closed:
@@ -117,50 +123,54 @@ class GatewayClient:
         return watch
 
     def nodes(self) -> List[Node]:
-        """Returns the nodes of the namespace whose lease has not expired, with the caller, ordered by id."""
+        """Returns the namespace's nodes, including the caller, ordered by id. Omits nodes whose lease has expired."""
         return Node.list_of(self._calls.call(GET_NODES, pb.GetNodesRequest()).nodes)
 
     def leader(self) -> Leadership:
-        """Returns the leader, as reported by the members."""
+        """Returns the leader that the namespace's nodes have reported to the gateway."""
         return Leadership.of(self._calls.call(GET_LEADER, pb.GetLeaderRequest()))
 
     def stats(self) -> Stats:
-        """Returns the namespace's counts."""
+        """Returns the statistics of the namespace."""
         return Stats.of(self._calls.call(GET_STATS, pb.GetStatsRequest()))
 
     def health(self) -> Health:
-        """Returns the gateway's health; needs no token."""
+        """Returns the gateway's health. This call needs only the client certificate, so the token is not sent."""
         return Health.of(self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest()))
 
     def remove(self, node_id: int) -> bool:
-        """Removes a node, whatever its session: a node itself, an operator any. Returns whether it was there."""
+        """Removes a node, regardless of which process registered it, and returns whether the node was registered.
+
+        A node may remove only itself. An operator may remove any node.
+        """
         request = pb.RemoveNodeRequest(node_id=node_id)
-        if node_id == self.node_id:  # a node must say which session of its own it ends
+        if node_id == self.node_id:  # A node that removes itself must send its session id (incarnation).
             request.incarnation = next((node.incarnation for node in self.nodes() if node.id == node_id), 0)
         reply = self._calls.call(REMOVE_NODE, request)
         return bool(reply.status == "removed")
 
     def reset_bootstrap(self, reason: str, force: bool = False, epoch: int = 0) -> Revision:
-        """Lets the cluster be founded again, in the next epoch. For operators.
+        """Starts the next epoch, so that the cluster can be bootstrapped again. Requires an operator certificate.
 
-        ``force``: also while members live. ``epoch``: the one to end, so that a repeated call does not end two; 0: the
-        present one.
+        If ``force`` is true, the reset happens even while nodes are running. ``epoch`` is the epoch to end, or 0 for
+        whichever epoch is current. Specifying the epoch makes the call safe to repeat, because a repeated call cannot
+        end a second epoch.
         """
         request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch)
         return Revision.of(self._calls.call(RESET_BOOTSTRAP, request))
 
-    def _forget(self, ended: Any) -> None:
+    def _forget(self, resource: Any) -> None:
         with self._lock:
-            if ended in self._open:
-                self._open.remove(ended)
+            if resource in self._open:
+                self._open.remove(resource)
 
     def close(self) -> None:
-        """Ends watches and sessions, then the connections. Sessions remove their nodes. Does not raise."""
+        """Closes all watches, sessions and connections. Closing a session deregisters its node. Never raises."""
         with self._lock:
             self._is_closed = True
-            ended, self._open = self._open, []
-        for one in ended:
-            one.close()
+            resources, self._open = self._open, []
+        for resource in resources:
+            resource.close()
         self._connections.close()
 
     def __enter__(self) -> "GatewayClient":

@@ -1,5 +1,4 @@
-@import io.rollcall.adminui.overview.Foot
+@import io.rollcall.adminui.overview.Footer
 @import io.rollcall.adminui.page.Formats
-@param Foot model
-<p class="foot">Nodes connect to <span class="mono">${model.gateway().address()}</span>. The gateway has been up for ${Formats.duration(model.gateway().uptime())}. It keeps the last hour in memory@if(model.history().bytes() > 0), ${Formats.number(model.memory())} of at most ${Formats.number(model.mostMemory())} MiB@endif@if(model.history().leftOut() > 0); nothing is kept of ${Formats.count(model.history().leftOut(), "namespace", "namespaces")} (history-memory)@endif. A restart loses it, but for the leaders.</p>
-@template.part.same(gateway = model.gateway(), json = "/api/v1/namespaces")
+@param Footer model
+<p class="foot">Nodes connect to <span class="mono">${model.gateway().address()}</span>. Uptime: ${Formats.duration(model.gateway().uptime())}. Charts cover the last hour and reset on restart, except for the leader history.@if(model.history().bytes() > 0) History memory: ${Formats.number(model.usedMemoryMib())} of ${Formats.number(model.maxMemoryMib())} MiB.@endif@if(model.history().excludedNamespaces() > 0) ${Formats.count(model.history().excludedNamespaces(), "namespace has", "namespaces have")} no charts because the history-memory limit has been reached.@endif</p>

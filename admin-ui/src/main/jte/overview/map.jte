@@ -1,4 +1,4 @@
 @param boolean model
 @if(model)
-@template.fleet.map(title = "Fleet, one cell a node")
+@template.fleet.map(title = "Fleet map")
 @endif

@@ -1,15 +1,15 @@
-@import io.rollcall.adminui.overview.NextStep
-@param NextStep model
-@if(model.isDue())
+@import io.rollcall.adminui.overview.GettingStarted
+@param GettingStarted model
+@if(model.isVisible())
 <section class="card empty" data-testid="empty">
-    <h2>No node is registered yet</h2>
-    <p>The next step is to connect the first one. It appears here by itself.</p>
+    <h2>No nodes yet</h2>
+    <p>Connect your first node. It will appear here automatically.</p>
     <ol>
-        <li>Give a node its certificate and token; both name the namespace it belongs to.</li>
-        <li>Have it connect to <code>${model.address()}</code> over TLS and call <code>RegisterNode</code>.</li>
-        <li>The first node of a namespace is told to found the cluster, and all others to join it.</li>
+        <li>Give the node a certificate and a token for its namespace.</li>
+        <li>Connect the node to <code>${model.address()}</code> over TLS and call <code>RegisterNode</code>.</li>
+        <li>The first node in a namespace bootstraps the cluster. All other nodes join that cluster.</li>
     </ol>
-    @if(model.isGuided())
+    @if(model.hasConnectPage())
         <p><a class="button primary" href="/connect">Connect a node</a></p>
     @endif
 </section>

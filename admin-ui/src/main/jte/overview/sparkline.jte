@@ -2,6 +2,6 @@
 @import io.rollcall.adminui.page.Formats
 @import java.time.Duration
 @param Sparkline line
-@param Duration reach
+@param Duration window
 <svg class="sparkline" viewBox="0 0 120 24" preserveAspectRatio="none" aria-hidden="true"><path class="area" d="${line.area()}"/><path d="${line.line()}"/></svg>
-<p class="small">@if(reach.toMinutes() >= 60)last hour@else last ${Formats.duration(reach)}@endif</p>
+<p class="small">@if(window.toMinutes() >= 60)Last hour@else Last ${Formats.duration(window)}@endif</p>

@@ -1,12 +1,12 @@
 @param String href
 @param String name
-@param boolean may
+@param boolean isAllowed
 @param String namespace
 @param String role = "operator"
-<p class="do">
-@if(may)
+<p class="actions">
+@if(isAllowed)
     <a class="button" href="${href}">${name}</a>
 @else
-    <button class="button" type="button" disabled>${name}</button> <span class="muted">needs the role ${role} in ${namespace}</span>
+    <button class="button" type="button" disabled>${name}</button> <span class="muted">Requires the ${role} role in ${namespace}</span>
 @endif
 </p>

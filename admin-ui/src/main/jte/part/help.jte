@@ -1,15 +1,15 @@
 <dialog class="card help" id="help" aria-labelledby="help-title">
-    <h2 id="help-title">Keys</h2>
+    <h2 id="help-title">Keyboard shortcuts</h2>
     <dl>
-        <dt><kbd>/</kbd></dt><dd>search</dd>
-        <dt><kbd>g</kbd> <kbd>o</kbd></dt><dd>overview</dd>
-        <dt><kbd>g</kbd> <kbd>n</kbd></dt><dd>namespaces</dd>
-        <dt><kbd>g</kbd> <kbd>e</kbd></dt><dd>events</dd>
-        <dt><kbd>j</kbd> <kbd>k</kbd></dt><dd>next and previous row</dd>
-        <dt><kbd>Enter</kbd></dt><dd>open the row</dd>
-        <dt><kbd>p</kbd></dt><dd>pause, and go on</dd>
-        <dt><kbd>Esc</kbd></dt><dd>leave a field, a row or this help</dd>
-        <dt><kbd>?</kbd></dt><dd>this help</dd>
+        <dt><kbd>/</kbd></dt><dd>Search</dd>
+        <dt><kbd>g</kbd> <kbd>o</kbd></dt><dd>Go to Overview</dd>
+        <dt><kbd>g</kbd> <kbd>n</kbd></dt><dd>Go to Namespaces</dd>
+        <dt><kbd>g</kbd> <kbd>e</kbd></dt><dd>Go to Events</dd>
+        <dt><kbd>j</kbd> <kbd>k</kbd></dt><dd>Next or previous row</dd>
+        <dt><kbd>Enter</kbd></dt><dd>Open the selected row</dd>
+        <dt><kbd>p</kbd></dt><dd>Pause or resume live updates</dd>
+        <dt><kbd>Esc</kbd></dt><dd>Leave the current field, or close a menu or this dialog</dd>
+        <dt><kbd>?</kbd></dt><dd>Show this dialog</dd>
     </dl>
     <form method="dialog"><button class="button">Close</button></form>
 </dialog>

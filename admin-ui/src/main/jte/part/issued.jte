@@ -1,9 +1,9 @@
-@import io.rollcall.adminui.accounts.Issued
-@param Issued issued
-@param String what
-@param String then
+@import io.rollcall.adminui.accounts.IssuedSecret
+@param IssuedSecret issued
+@param String title
+@param String note
 <section class="card" data-testid="issued">
-    <h2>${what} ${issued.name()}</h2>
+    <h2>${title} ${issued.name()}</h2>
     <p class="secret"><code data-testid="secret">${issued.secret()}</code></p>
-    <p>Copy it now: it is not shown again. ${then}</p>
+    <p>Copy this secret now. It will not be shown again. ${note}</p>
 </section>

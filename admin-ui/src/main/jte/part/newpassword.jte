@@ -1,5 +1,5 @@
-@param int shortest
-<label for="new_password">New password, ${shortest} characters or more</label>
-<input id="new_password" name="new_password" type="password" autocomplete="new-password" minlength="${shortest}" maxlength="200" required>
-<label for="new_password_again">New password again</label>
+@param int minLength
+<label for="new_password">New password (at least ${minLength} characters)</label>
+<input id="new_password" name="new_password" type="password" autocomplete="new-password" minlength="${minLength}" maxlength="200" required>
+<label for="new_password_again">Confirm new password</label>
 <input id="new_password_again" name="new_password_again" type="password" autocomplete="new-password" maxlength="200" required>

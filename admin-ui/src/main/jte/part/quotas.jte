@@ -1,15 +1,14 @@
-@import io.rollcall.adminui.ConsoleReports.QuotaUse
+@import io.rollcall.adminui.ConsoleReports.QuotaReport
 @import io.rollcall.adminui.page.Formats
 @import java.util.List
-@param List<QuotaUse> quotas
+@param List<QuotaReport> quotas
 <dl class="quotas">
     @for(var quota : quotas)
     @if(quota.used().isPresent())
     !{long used = quota.used().getAsLong();}
-    !{long percent = quota.most() == 0 ? 100 : Math.min(100, used * 100 / quota.most());}
-    <dt title="${quota.setting()}">${quota.what()}</dt>
-    <dd>${Formats.amount(used, quota.isBytes())} of ${Formats.amount(quota.most(), quota.isBytes())}@if(quota.change().isPresent()) <span class="tag" title="An administrator has changed it; the configuration says ${Formats.amount(quota.configured(), quota.isBytes())}">changed</span>@endif</dd>
-    <svg class="fill ${percent >= 100 ? "full" : percent >= 80 ? "near" : ""}" viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><rect width="100" height="1"/><rect width="${percent}" height="1"/></svg>
+    <dt title="${quota.setting()}">${quota.resource()}</dt>
+    <dd>${Formats.amount(used, quota.isBytes())} of ${Formats.amount(quota.limit(), quota.isBytes())}@if(quota.change().isPresent()) <span class="tag" title="Changed by an administrator. Configured value: ${Formats.amount(quota.configured(), quota.isBytes())}">changed</span>@endif</dd>
+    <svg class="fill ${quota.percentUsed() == 100 ? "full" : quota.isNearlyFull() ? "near" : ""}" viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><rect width="100" height="1"/><rect width="${quota.percentUsed()}" height="1"/></svg>
     @endif
     @endfor
 </dl>

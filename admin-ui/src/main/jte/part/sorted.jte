@@ -6,4 +6,4 @@
 @param String name
 @param boolean numeric = false
 !{boolean isSorted = query.order() == column;}
-<th scope="col" class="${numeric ? "right" : null}" aria-sort="${isSorted ? (query.descending() ? "descending" : "ascending") : null}"><a id="by-${Parameters.word(column)}" href="${query.by(column).address().isEmpty() ? "?" : query.by(column).address()}">${name}@if(isSorted)<span aria-hidden="true"> ${query.descending() ? "↓" : "↑"}</span>@endif</a></th>
+<th scope="col" class="${numeric ? "right" : null}" aria-sort="${isSorted ? (query.descending() ? "descending" : "ascending") : null}"><a id="by-${Parameters.enumValue(column)}" href="${query.sortedBy(column).queryString().isEmpty() ? "?" : query.sortedBy(column).queryString()}">${name}@if(isSorted)<span aria-hidden="true"> ${query.descending() ? "↓" : "↑"}</span>@endif</a></th>

@@ -1,1 +1,1 @@
-"""The messages of gateway.proto, generated when the package is built."""
+"""The message classes of gateway.proto, which are generated when the package is built."""

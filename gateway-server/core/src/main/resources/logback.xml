@@ -3,7 +3,7 @@
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <!-- %replace: a line break inside a message cannot pretend to be another line. -->
+      <!-- %replace removes line breaks from messages, which prevents forged log lines. -->
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %replace(%msg){'[\r\n]+', ' | '}%n%ex</pattern>
     </encoder>
   </appender>

@@ -46,9 +46,9 @@ import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.SecurityHeaders;
 import io.rollcall.adminui.security.SecurityPage;
 import io.rollcall.adminui.signin.AccountPage;
-import io.rollcall.adminui.signin.BearerTokens;
-import io.rollcall.adminui.signin.Guard;
-import io.rollcall.adminui.signin.IssuerPage;
+import io.rollcall.adminui.signin.ApiTokenAuthenticator;
+import io.rollcall.adminui.signin.AuthFilter;
+import io.rollcall.adminui.signin.OidcSignInPage;
 import io.rollcall.adminui.signin.PasswordPage;
 import io.rollcall.adminui.signin.ScrapeToken;
 import io.rollcall.adminui.signin.Sessions;
@@ -67,21 +67,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The browser console of a gateway, over HTTPS only.
+ * The gateway's web console, served only over HTTPS.
  *
  * <pre>
- *  browser ──TLS, HTTP/2──► headers ► guard ► page or JSON ──reads──► ConsoleBackend
- *     ▲                                                                    │ "alpha changed"
- *     └──────────── "look again" (server-sent events) ◄── ChangeBroadcaster ◄────────┘
+ *  requests:  browser ──TLS, HTTP/2──► security headers ─► authentication ─► page or API ─reads─► ConsoleBackend
+ *  updates:   ConsoleBackend ──"namespace changed"──► ChangeBroadcaster ──server-sent event──► browser, which refreshes
  * </pre>
  *
- * <p>It keeps no state of the gateway: each page is rendered from the current answers of {@link ConsoleBackend}. Safe
- * for use by any thread.
+ * <p>The console holds no gateway state: every page is rendered from what {@link ConsoleBackend} currently returns.
+ * Thread-safe.
  */
 public final class AdminConsole implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AdminConsole.class);
-    private static final int LARGEST_FORM = 16 * 1024;
+    private static final int MAX_FORM_BYTES = 16 * 1024;
 
     private final Accounts accounts;
     private final ChangeBroadcaster broadcaster;
@@ -97,13 +96,16 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
+     * The console's settings.
+     *
      * @param host the address to listen on, such as {@code localhost} or {@code 0.0.0.0}
-     * @param port 0..65535; 0: any that is free
-     * @param certificateChain PEM certificates, the console's first
-     * @param privateKey its PEM key, EC or RSA, without password
-     * @param dataDir the directory of the administrator's files
-     * @param issuer signs users in, besides the console's own accounts
-     * @param isShared whether the gateway shares its registry with others, which have a page then
+     * @param port the port to listen on, 0 to 65535; 0 selects a free port
+     * @param certificateChain the PEM certificate chain, starting with the console's own certificate
+     * @param privateKey the unencrypted EC or RSA private key, in PEM format
+     * @param dataDir the directory for the files that hold the initial administrator password and the bearer token for
+     *     {@code /metrics}
+     * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
+     * @param isClustered whether the gateway is part of a gateway cluster, which enables the Gateways page
      */
     public record Settings(
             String host,
@@ -111,53 +113,58 @@ public final class AdminConsole implements AutoCloseable {
             Path certificateChain,
             Path privateKey,
             Path dataDir,
-            Optional<OidcSettings> issuer,
-            boolean isShared) {
+            Optional<OidcSettings> oidc,
+            boolean isClustered) {
         public Settings {
             if (port < 0 || port > 65_535) {
-                throw new IllegalArgumentException("console port: " + port + " (expected: 0..65535)");
+                throw new IllegalArgumentException("console port: " + port + " (expected: 0 to 65535)");
             }
         }
 
-        /** Without an issuer and other gateways. */
+        /** Creates settings for a standalone gateway without an OIDC provider. */
         public Settings(String host, int port, Path certificateChain, Path privateKey, Path dataDir) {
             this(host, port, certificateChain, privateKey, dataDir, Optional.empty(), false);
         }
     }
 
     /**
-     * Starts listening, and creates the first administrator if there is none.
+     * Starts the console's HTTPS server, and creates the first administrator account if there are no accounts.
      *
-     * @param store keeps accounts, API tokens and sessions; the backend keeps what it admits there, too
-     * @param audit receives each sign-in and action
-     * @param watch receives events of the console's threads
-     * @return the running console; its caller closes it
-     * @throws IOException when certificate, key or the administrator's files cannot be used, or the port cannot be
-     *     opened
+     * @param store stores accounts, API tokens and sessions; the backend keeps certificate blocks and quota overrides
+     *     in the same store
+     * @param audit records every sign-in and action
+     * @param threadMonitor receives progress and failure reports from the console's threads
+     * @return the running console, which the caller must close
+     * @throws IOException if the certificate, the key or the files in the data directory cannot be used, or the port
+     *     cannot be opened
      */
     public static AdminConsole start(
-            Settings settings, ConsoleStore store, ConsoleBackend backend, ConsoleAudit audit, ThreadWatch watch)
+            Settings settings,
+            ConsoleStore store,
+            ConsoleBackend backend,
+            ConsoleAudit audit,
+            ThreadMonitor threadMonitor)
             throws IOException {
         return start(
                 settings,
                 store,
                 backend,
                 audit,
-                watch,
-                LiveTimings.standard(),
+                threadMonitor,
+                LiveTimings.defaults(),
                 Ticker.systemTicker(),
                 Clock.systemUTC());
     }
 
-    /** As {@link #start(Settings, ConsoleStore, ConsoleBackend, ConsoleAudit, ThreadWatch)}, without a thread watch. */
+    /** Starts the console with {@link ThreadMonitor#NONE}, so hangs and failures of its threads are not reported. */
     public static AdminConsole start(Settings settings, ConsoleStore store, ConsoleBackend backend, ConsoleAudit audit)
             throws IOException {
-        return start(settings, store, backend, audit, ThreadWatch.NONE);
+        return start(settings, store, backend, audit, ThreadMonitor.NONE);
     }
 
     /**
-     * As {@link #start(Settings, ConsoleStore, ConsoleBackend, ConsoleAudit)}, with other timings, and other clocks for limits
-     * (ticker), and for sessions and API tokens.
+     * Starts the console with custom timings and time sources, for tests. The ticker is the time source for sign-in
+     * rate limits, and the clock determines when sessions and API tokens expire.
      */
     static AdminConsole start(
             Settings settings,
@@ -168,7 +175,7 @@ public final class AdminConsole implements AutoCloseable {
             Ticker ticker,
             Clock clock)
             throws IOException {
-        return start(settings, store, backend, audit, ThreadWatch.NONE, timings, ticker, clock);
+        return start(settings, store, backend, audit, ThreadMonitor.NONE, timings, ticker, clock);
     }
 
     private static AdminConsole start(
@@ -176,7 +183,7 @@ public final class AdminConsole implements AutoCloseable {
             ConsoleStore store,
             ConsoleBackend backend,
             ConsoleAudit audit,
-            ThreadWatch watch,
+            ThreadMonitor threadMonitor,
             LiveTimings timings,
             Ticker ticker,
             Clock clock)
@@ -189,8 +196,8 @@ public final class AdminConsole implements AutoCloseable {
         ApiTokens tokens = new ApiTokens(store, random, clock);
         ScrapeToken scrapeToken = ScrapeToken.open(settings.dataDir(), tokens, random);
         Sessions sessions = new Sessions(
-                store, accounts, settings.issuer().map(OidcSettings::version).orElse(""), random, clock);
-        ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, watch);
+                store, accounts, settings.oidc().map(OidcSettings::version).orElse(""), random, clock);
+        ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
         Navigation navigation = new Navigation();
         Pages pages = new Pages(assets, navigation, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit);
@@ -200,19 +207,24 @@ public final class AdminConsole implements AutoCloseable {
             config.startup.showJavalinBanner = false;
             config.startup.showOldJavalinVersionWarning = false;
             config.jsonMapper(ConsoleJson.mapper());
-            config.router.javaLangErrorHandler((response, error) -> failed(watch, response, error));
+            config.router.javaLangErrorHandler((response, error) -> handleError(threadMonitor, response, error));
             HttpsServer.configure(
                     config,
                     settings.host(),
                     settings.port(),
                     tls,
-                    LARGEST_FORM,
-                    ClientLimits.standard(),
+                    MAX_FORM_BYTES,
+                    ClientLimits.defaults(),
                     Ticker.systemTicker(),
                     () -> backend.gateway().address());
 
             SecurityHeaders.register(config.routes);
-            new Guard(sessions, new BearerTokens(tokens, backend, audit), backend, audit, withoutSession())
+            new AuthFilter(
+                            sessions,
+                            new ApiTokenAuthenticator(tokens, backend, audit),
+                            backend,
+                            audit,
+                            pathsWithoutSession())
                     .register(config.routes);
             assets.register(config.routes);
             new SignInPage(
@@ -221,10 +233,10 @@ public final class AdminConsole implements AutoCloseable {
                             ticker,
                             pages,
                             audit,
-                            settings.issuer().isPresent())
+                            settings.oidc().isPresent())
                     .register(config.routes);
-            settings.issuer()
-                    .map(issuer -> new IssuerPage(issuer, sessions, pages, audit, random))
+            settings.oidc()
+                    .map(oidc -> new OidcSignInPage(oidc, sessions, pages, audit, random))
                     .ifPresent(page -> page.register(config.routes));
             new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
@@ -242,7 +254,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventsPage(pages, clock).register(config.routes);
             new SecurityPage(pages, clock).register(config.routes);
             new ConnectPage(pages, clock).register(config.routes);
-            if (settings.isShared()) {
+            if (settings.isClustered()) {
                 new GatewaysPage(pages, clock).register(config.routes);
                 new GatewaysApi().register(config.routes);
             }
@@ -259,20 +271,20 @@ public final class AdminConsole implements AutoCloseable {
             new ErrorPages(pages).register(config.routes);
         });
         AdminConsole console = new AdminConsole(accounts, broadcaster, server, tls);
-        navigation.serve(console.paths());
+        navigation.setRoutes(console.paths());
         try {
             server.start();
             return console;
         } catch (RuntimeException e) {
-            console.closeAfter(e);
+            console.closeAfterFailure(e);
             throw HttpsServer.cannotListen("the console", settings.host(), settings.port(), "--console-port", e);
         } catch (Error e) {
-            console.closeAfter(e);
+            console.closeAfterFailure(e);
             throw e;
         }
     }
 
-    private void closeAfter(Throwable failure) {
+    private void closeAfterFailure(Throwable failure) {
         try {
             close();
         } catch (RuntimeException e) {
@@ -280,20 +292,23 @@ public final class AdminConsole implements AutoCloseable {
         }
     }
 
-    private static Set<String> withoutSession() {
-        return Stream.of(HealthProbes.PATHS, IssuerPage.PATHS, Set.of(MetricsPage.PATH))
+    private static Set<String> pathsWithoutSession() {
+        return Stream.of(HealthProbes.PATHS, OidcSignInPage.PATHS, Set.of(MetricsPage.PATH))
                 .flatMap(Set::stream)
                 .collect(Collectors.toSet());
     }
 
-    /** Answers an {@link Error} like any failure; the pages' handlers receive only exceptions. */
-    private static void failed(ThreadWatch watch, HttpServletResponse response, Error error) {
-        watch.requestFailed(error);
-        log.error("A request failed", error);
+    /**
+     * Responds with status 500 when a request handler throws an {@link Error}. {@link ErrorPages} cannot do this,
+     * because Javalin passes only exceptions to its handlers.
+     */
+    private static void handleError(ThreadMonitor threadMonitor, HttpServletResponse response, Error error) {
+        threadMonitor.requestFailed(error);
+        log.error("A console request failed with an internal error", error);
         response.setStatus(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
     }
 
-    /** Returns the port it listens on. */
+    /** Returns the port on which the console listens. */
     public int port() {
         return server.port();
     }
@@ -306,20 +321,23 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Uses another certificate for new connections; open ones continue.
+     * Replaces the console's server certificate for new connections. Open connections are not affected.
      *
-     * @throws IOException if it cannot be used; the previous one stays in force
+     * @throws IOException if the certificate cannot be used; the previous certificate then stays active
      */
-    public void renew(Path certificateChain, Path privateKey) throws IOException {
-        HttpsConnector.renew(tls, PemIdentity.read(certificateChain, privateKey));
+    public void reloadCertificate(Path certificateChain, Path privateKey) throws IOException {
+        HttpsConnector.reload(tls, PemIdentity.read(certificateChain, privateKey));
     }
 
-    /** Returns the file with the first administrator's generated password, until it is changed. */
+    /**
+     * Returns the file that holds the password generated for the first administrator account, or empty once that
+     * password has been changed.
+     */
     public Optional<Path> passwordFile() {
         return accounts.passwordFile();
     }
 
-    /** Ends all streams and stops listening. Idempotent. */
+    /** Closes all event streams and stops listening. Idempotent. */
     @Override
     public void close() {
         broadcaster.close();

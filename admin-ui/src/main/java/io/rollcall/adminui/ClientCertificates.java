@@ -7,26 +7,28 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the clients of a port that requires certificates, and follows their connections. Thread-safe; methods return
- * at once.
+ * Verifies TLS client certificates on a port that requires them, and tracks the authenticated connections. Thread-safe;
+ * no method blocks.
  *
- * @param <C> an identified connection
+ * @param <C> the type of an authenticated connection
  */
 public interface ClientCertificates<C> {
-    /** Accepts or refuses a client's certificates during the handshake. */
-    X509ExtendedTrustManager trust();
+    /** Returns the trust manager that verifies client certificates during the handshake. */
+    X509ExtendedTrustManager trustManager();
 
     /**
-     * Identifies a connection whose handshake is over.
+     * Authenticates a connection whose handshake has completed.
      *
-     * @param chain returns the client's certificates, its own first; called again when other certificates are trusted
-     * @param hangUp closes the connection after a last answer; never waits; may run more than once
-     * @return null: the certificate was withdrawn meanwhile
+     * @param chain supplies the client's certificate chain, leaf first; the supplier is called again to re-verify the
+     *     client whenever the trusted certificates change
+     * @param closeConnection closes the connection after a short delay, so that a final response can still be sent.
+     *     This callback does not block and may be run more than once.
+     * @return the authenticated connection, or null if the client's certificate has been revoked since the handshake
      */
     @Nullable
-    C opened(Supplier<X509Certificate[]> chain, SocketAddress address, Runnable hangUp);
+    C opened(Supplier<X509Certificate[]> chain, SocketAddress address, Runnable closeConnection);
 
-    /** Called once for each connection that was identified. */
+    /** Called once when an authenticated connection closes. */
     void closed(C connection);
 
     void handshakeFailed(SocketAddress address, Throwable cause);

@@ -1,36 +1,43 @@
 package io.rollcall.adminui;
 
 /**
- * The part of {@link ConsoleBackend} that changes a registry. Changes take the same way as those that nodes and operators
- * ask for, and are as durable when a method returns. Each waits for the registry's writer, some seconds at most.
+ * The part of {@link ConsoleBackend} that modifies a namespace's registry of nodes. Each method uses the same write
+ * path as the gRPC API, so its change is durable by the time the method returns. A method may block for a few seconds
+ * while the change is committed.
  */
 public interface ConsoleActions {
 
     /**
      * Removes a node, whatever its state.
      *
-     * @throws ActionRefusedException if it is not there, or the change cannot be made
+     * @throws ActionRefusedException if the node does not exist or the change cannot be made
      */
-    void removeNode(Actor by, String namespace, int node) throws ActionRefusedException;
+    void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException;
 
     /**
-     * Lets the next node that registers found the namespace's cluster again.
+     * Resets the namespace's bootstrap state. This starts a new epoch, in which the next node that registers creates a
+     * new cluster.
      *
-     * @param epoch the bootstrap epoch to end: if it is over, somebody else was faster
-     * @param force also if members are live
-     * @param because the reason, for the audit log
-     * @throws ActionRefusedException if it is refused, or cannot be made
+     * @param epoch the epoch to end; the reset is refused if this is no longer the current epoch
+     * @param force whether to reset even though nodes are running
+     * @param reason the user's reason for the reset, which is written to the audit log
+     * @throws ActionRefusedException if the reset is refused or cannot be made
      */
-    void resetBootstrap(Actor by, String namespace, long epoch, boolean force, String because)
+    void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
             throws ActionRefusedException;
 
     /**
-     * @param user the name of the administrator
-     * @param address of the browser
+     * The console user who requests a change.
+     *
+     * @param user the user's name
+     * @param address the IP address of the user's browser
      */
     record Actor(String user, String address) {}
 
-    /** The message says what was or was not done, and why, in whole sentences for people. */
+    /**
+     * Thrown when an action is refused. The message is shown to the user and explains what was or was not done, and
+     * why.
+     */
     final class ActionRefusedException extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -1,5 +1,6 @@
 package io.rollcall.adminui;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import java.io.IOException;
@@ -9,56 +10,58 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The part of {@link ConsoleBackend} by which administrators decide who and how much is admitted, beside what the
- * gateway's files say. Each change is durable and in force when a method returns, and soon on every gateway that shares
- * the {@link ConsoleStore}.
+ * The part of {@link ConsoleBackend} that lets administrators block certificates and override the configured quotas.
+ * When a method returns, the change is durable and in effect on this gateway. Other gateways that share the
+ * {@link ConsoleStore} apply the change shortly afterward.
  *
- * <p>A change throws an {@link IOException} if it cannot be stored; nothing was changed then.
+ * <p>A method throws an {@link IOException} if the change cannot be stored. In that case nothing has changed.
  */
 public interface ConsoleAdmission {
 
-    /** Returns the certificates that are blocked, those of the latest blocks first. */
+    /** Returns the blocked certificates, most recently blocked first. */
     List<CertificateBlock> blocks();
 
     /**
-     * Refuses a certificate as if its CA had revoked it. What is open with it ends within five seconds.
+     * Blocks a client certificate as if its CA had revoked it. Connections and streams that use it are closed within
+     * five seconds.
      *
-     * @param because the reason
-     * @throws ActionRefusedException if it is blocked already, or its namespace is unknown or has too many blocks
+     * @throws ActionRefusedException if the certificate is already blocked, or if its namespace is unknown or already
+     *     has the maximum number of blocked certificates
      */
-    void block(Actor by, MemberCertificate certificate, String because) throws IOException, ActionRefusedException;
+    void block(Actor actor, MemberCertificate certificate, String reason) throws IOException, ActionRefusedException;
 
     /**
-     * Admits a blocked certificate again.
+     * Unblocks a certificate.
      *
-     * @throws ActionRefusedException if it is not blocked
+     * @throws ActionRefusedException if the certificate is not blocked
      */
     void unblock(MemberCertificate certificate) throws IOException, ActionRefusedException;
 
     /**
-     * Replaces the configured value of a namespace's quota, from the next call on.
+     * Overrides the configured value of a namespace's quota. The new value applies to all subsequent calls from nodes.
      *
-     * @param quota its name in the configuration, such as {@code quota-nodes}
-     * @param value as the configuration has it, such as {@code 500} or {@code 16MiB}
-     * @param because the reason
-     * @throws ActionRefusedException if the configuration would refuse it, with the same message
+     * @param quota the name of the setting, such as {@code quota-nodes}
+     * @param value the new value in configuration syntax, such as {@code 500} or {@code 16MiB}
+     * @throws ActionRefusedException if the value is invalid for this setting; the error message is the same as for an
+     *     invalid value in the configuration file
      */
-    void changeQuota(Actor by, String namespace, String quota, String value, String because)
+    void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
             throws IOException, ActionRefusedException;
 
     /**
-     * Returns to the configured value of a quota.
+     * Removes an administrator's override of a quota, so that the value from the configuration applies again.
      *
-     * @throws ActionRefusedException if it is in force already
+     * @throws ActionRefusedException if the configured value is already in effect
      */
     void restoreQuota(String namespace, String quota) throws IOException, ActionRefusedException;
 
     /**
-     * Names a certificate by whose it is and its serial number. Both are signed by its CA. A fingerprint covers the
-     * signature, too, which the holder of a certificate can rewrite without making it invalid.
+     * Identifies a certificate by its holder and serial number, both of which the CA signs. Blocking by fingerprint
+     * would be unsafe: a fingerprint includes the signature bytes, which the holder can alter without invalidating the
+     * certificate.
      *
-     * @param member {@code alpha/node/7} or {@code alpha/operator/ana}
-     * @param serial in hex; taken with colons and capitals, as openssl prints it, and kept without
+     * @param member the certificate's holder, such as {@code alpha/node/7} or {@code alpha/operator/ana}
+     * @param serial the serial number in hex; colons and upper case, as printed by openssl, are accepted and normalized
      */
     record MemberCertificate(String member, String serial) {
         private static final Pattern MEMBER =
@@ -66,15 +69,18 @@ public interface ConsoleAdmission {
         private static final Pattern SERIAL = Pattern.compile("-?[0-9a-fA-F][0-9a-fA-F:]{0,190}");
         private static final int HEX = 16;
 
-        /** @throws IllegalArgumentException if one is not written so; the message says what was expected */
+        /**
+         * @throws IllegalArgumentException if the member or serial number is malformed; the message gives the expected
+         *     format
+         */
         public MemberCertificate {
             if (!MEMBER.matcher(member).matches()) {
                 throw new IllegalArgumentException(
-                        "member: '" + member + "' (expected: such as alpha/node/7 or alpha/operator/ana)");
+                        "member: '" + member + "' (expected: a name like alpha/node/7 or alpha/operator/ana)");
             }
             if (!SERIAL.matcher(serial).matches()) {
                 throw new IllegalArgumentException(
-                        "serial number: '" + serial + "' (expected: hex digits, as openssl x509 -serial prints them)");
+                        "serial number: '" + serial + "' (expected: hex digits, as printed by openssl x509 -serial)");
             }
             serial = new BigInteger(serial.replace(":", ""), HEX).toString(HEX);
         }
@@ -83,25 +89,37 @@ public interface ConsoleAdmission {
             return member.substring(0, member.indexOf('/'));
         }
 
-        /** Returns it in words: {@code certificate 1f2e of alpha/node/7}. */
-        public String words() {
+        /** Returns a description such as {@code certificate 1f2e of alpha/node/7}. */
+        public String description() {
             return "certificate " + serial + " of " + member;
         }
     }
 
     /**
-     * @param by the administrator's name
-     * @param because the reason that they gave
+     * The stored record of a blocked certificate.
+     *
+     * @param by the name of the administrator who blocked the certificate
+     * @param reason the reason that the administrator gave
      */
-    record CertificateBlock(MemberCertificate certificate, String by, Instant at, String because) {}
+    record CertificateBlock(
+            MemberCertificate certificate,
+            String by,
+            Instant at,
+            @JsonProperty("because") String reason) {}
 
     /**
-     * A value that replaces the configured one.
+     * The stored record of a value that overrides a configured quota.
      *
-     * @param quota its name in the configuration
-     * @param value as the configuration has it
-     * @param by the administrator's name
-     * @param because the reason that they gave
+     * @param quota the name of the setting
+     * @param value the new value in configuration syntax
+     * @param by the name of the administrator who changed the quota
+     * @param reason the reason that the administrator gave
      */
-    record QuotaChange(String namespace, String quota, String value, String by, Instant at, String because) {}
+    record QuotaChange(
+            String namespace,
+            String quota,
+            String value,
+            String by,
+            Instant at,
+            @JsonProperty("because") String reason) {}
 }

@@ -3,13 +3,15 @@ package io.rollcall.adminui;
 import java.io.IOException;
 
 /**
- * Receives the console's sign-ins and actions. All methods but {@link #act} return at once and never throw. Any thread.
+ * Writes console sign-ins and user actions to the audit log. Thread-safe. Only {@link #recordAction} may block or
+ * throw.
  *
- * <p>{@code user} is a known user's name, or empty: the input of an unknown user may be a password. {@code address} is
- * the socket's, never from a header.
+ * <p>In all methods, {@code user} is the name of an existing user, or empty. An unknown user name is not recorded,
+ * because it may be a password typed into the wrong field. {@code address} is the client's IP address, taken from the
+ * socket and never from a header.
  */
 public interface ConsoleAudit {
-    /** Keeps no record. */
+    /** An implementation that records nothing. */
     ConsoleAudit NONE = new ConsoleAudit() {
         @Override
         public void signedIn(String user, String address) {}
@@ -18,43 +20,52 @@ public interface ConsoleAudit {
         public void signedOut(String user, String address) {}
 
         @Override
-        public void signInRefused(String user, String address, Refused reason) {}
+        public void signInRefused(String user, String address, RefusalReason reason) {}
 
         @Override
-        public void act(String user, String address, UserAction action) {}
+        public void recordAction(String user, String address, UserAction action) {}
 
         @Override
-        public void actionRefused(String user, String address, UserAction action, Refused reason) {}
+        public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {}
     };
 
     /**
-     * @param name a stable word, such as {@code change-password}
-     * @param namespace whose users see the event, too; empty: only those who see all
-     * @param about whom or what it changes, and how; may be empty
+     * An action that a console user requests.
+     *
+     * @param name a stable identifier, such as {@code change-password}
+     * @param namespace the namespace that the action affects; users with access to that namespace can see the audit
+     *     event. An empty string means a gateway-wide action, whose event is visible only to users with access to all
+     *     namespaces.
+     * @param details a description of what the action changes; may be empty
      */
-    record UserAction(String name, String namespace, String about) {
-        /** An action that concerns no single namespace. */
-        public UserAction(String name, String about) {
-            this(name, "", about);
+    record UserAction(String name, String namespace, String details) {
+        /** Creates a gateway-wide action, which does not belong to any namespace. */
+        public UserAction(String name, String details) {
+            this(name, "", details);
         }
     }
 
-    /** Why a sign-in or action was refused. */
-    enum Refused {
+    /** The reason for refusing a sign-in or action. The constant names are written to the audit log. */
+    enum RefusalReason {
+        /** The user name or the password is wrong. */
         WRONG_PASSWORD,
+        /** The client must wait, because too many sign-in attempts from its network have failed. */
         TOO_MANY_ATTEMPTS,
+        /** The gateway is already checking as many passwords as it can. */
         TOO_BUSY,
-        /** The API token is unknown or has ended. */
+        /** The API token is unknown or has expired. */
         UNKNOWN_TOKEN,
-        /** The OpenID Connect issuer did not sign the user in, or its answer cannot be trusted. */
-        ISSUER_REFUSED,
-        /** None of the user's groups at the issuer has a role here. */
+        /** The OIDC provider did not sign the user in, or its response cannot be trusted. */
+        OIDC_REFUSED,
+        /**
+         * The user signed in at the OIDC provider, but does not belong to any group that is mapped to a console role.
+         */
         NO_ROLE,
-        /** The request came from a page of another site. */
-        FOREIGN_ORIGIN,
-        /** The form belongs to another session. */
-        FOREIGN_SESSION,
-        /** It was recorded and then failed. */
+        /** The request was sent by a page on another site, which may be a CSRF attack. */
+        CROSS_ORIGIN,
+        /** The submitted form's CSRF token does not match the user's session. */
+        CSRF_TOKEN_MISMATCH,
+        /** The action was written to the audit log, but its execution then failed. */
         FAILED
     }
 
@@ -62,15 +73,15 @@ public interface ConsoleAudit {
 
     void signedOut(String user, String address);
 
-    void signInRefused(String user, String address, Refused reason);
+    void signInRefused(String user, String address, RefusalReason reason);
 
     /**
-     * Records an action, which may be executed once this returns.
+     * Records an action. The caller may execute the action only after this method returns.
      *
-     * @throws IOException if it could not be recorded: the action must not be executed
+     * @throws IOException if the action could not be recorded; it must then not be executed
      */
-    void act(String user, String address, UserAction action) throws IOException;
+    void recordAction(String user, String address, UserAction action) throws IOException;
 
-    /** Records that an action was not executed. */
-    void actionRefused(String user, String address, UserAction action, Refused reason);
+    /** Records that an action was refused or failed. */
+    void actionRefused(String user, String address, UserAction action, RefusalReason reason);
 }

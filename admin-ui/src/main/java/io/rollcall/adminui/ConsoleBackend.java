@@ -11,91 +11,101 @@ import java.util.function.Consumer;
 /**
  * The console's interface to the gateway, implemented over the gateway's in-memory state.
  *
- * <p>Every method may be called from any thread, answers at once and never waits for a writer. The result of one call
- * is consistent: a {@link NamespaceDetail}'s list, counts and leader all belong to its revision.
+ * <p>All methods are thread-safe, return immediately and never wait for a write in progress. Each result is a
+ * consistent snapshot. For example, the nodes, counts and leader in a {@link NamespaceDetail} all come from the same
+ * revision.
  */
 public interface ConsoleBackend {
 
-    /** Stands for the whole gateway in place of a namespace's name; no namespace has this name. */
+    /** A reserved name that is used in place of a namespace name to refer to the gateway itself. */
     String GATEWAY = "gateway";
 
-    /** Returns the gateway's own state. */
+    /** Returns the state of the gateway itself, as opposed to that of a namespace. */
     GatewayView gateway();
 
     /** Returns all namespaces, ordered by name. */
     List<NamespaceSummary> namespaces();
 
-    /** Returns one namespace without its nodes, or empty if there is none of that name. */
+    /** Returns a namespace's summary, which omits the node list, or empty if the namespace does not exist. */
     Optional<NamespaceSummary> summary(String name);
 
-    /** Returns one namespace with its nodes ordered by id, or empty if there is none of that name. */
+    /** Returns a namespace and its nodes, which are ordered by id. Returns empty if the namespace does not exist. */
     Optional<NamespaceDetail> namespace(String name);
 
-    /** Returns what shows many nodes at once, and the last hour. */
+    /**
+     * Returns the data source for the fleet map (a grid with one cell per node) and for the charts of the last hour.
+     */
     OverviewBackend overview();
 
-    /** Returns what is known of single nodes, quotas, credentials and past events. */
+    /** Returns the data source for node details, quotas, credentials and past events. */
     ConsoleReports reports();
 
-    /** Returns what an operator can change in a registry. */
+    /** Returns the operations that let an operator remove nodes and reset a namespace's bootstrap state. */
     ConsoleActions actions();
 
-    /** Returns what administrators decide about who and how much is admitted. */
+    /** Returns the operations with which an administrator blocks certificates and changes quotas. */
     ConsoleAdmission admission();
 
     /** Returns the gateway's metrics in Prometheus' text format. */
     String metrics();
 
-    /** Returns whether the shared threads are alive. False: the process is about to end and must be restarted. */
+    /**
+     * Returns whether the gateway's critical threads are running. If they are not, the process is about to exit and
+     * must be restarted.
+     */
     boolean isLive();
 
     /**
-     * Returns whether the gateway accepts calls, changes included. False during shutdown and while changes cannot be
-     * stored.
+     * Returns whether the gateway accepts calls, including writes. This is false during shutdown and while changes
+     * cannot be stored.
      */
     boolean isReady();
 
     /**
-     * Calls {@code listener} with a namespace's name after each change of it, with {@link #GATEWAY} after a change of
-     * the gateway's own state, from the thread that made the change: it must return at once and not throw.
+     * Subscribes to changes. The listener receives a namespace's name after each change to that namespace, and
+     * {@link #GATEWAY} after a change to the gateway's own state. The listener runs on the thread that made the change,
+     * so it must not block or throw.
      *
-     * @return the subscription to close
+     * @return the subscription, which the caller closes to unsubscribe
      */
     Subscription onChange(Consumer<String> listener);
 
-    /** A subscription that ends when closed. Idempotent. */
+    /** A subscription to changes. Closing it unsubscribes the listener and is idempotent. */
     interface Subscription extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * @param version the gateway's version
-     * @param address where nodes connect, as {@code host:port}
-     * @param console where browsers do
-     * @param uptime since it started
-     * @param attention issues that concern no single namespace shown here
+     * The state of the gateway itself.
+     *
+     * @param address the address to which nodes connect, as {@code host:port}
+     * @param consoleAddress the address to which browsers connect, as {@code host:port}
+     * @param issues the gateway-wide issues. If a namespace is not listed in the console, that namespace's issues are
+     *     included in this list too.
      */
     record GatewayView(
             String version,
             String address,
-            String console,
+            String consoleAddress,
             Instant startedAt,
             Duration uptime,
-            List<Attention> attention) {
+            List<Issue> issues) {
         public GatewayView {
-            attention = List.copyOf(attention);
+            issues = List.copyOf(issues);
         }
     }
 
     /**
-     * @param revision counts the namespace's changes
-     * @param epoch the bootstrap epoch
-     * @param term the Raft term on record; 0: none
-     * @param active nodes heard from lately
-     * @param suspected nodes silent for too long whose lease still runs
-     * @param failed nodes whose lease expired, still listed
-     * @param attention issues for an administrator, the worst first
+     * The state of a namespace, without its nodes.
+     *
+     * @param revision the namespace's revision, which counts its changes
+     * @param epoch the current epoch, which increases each time the namespace's bootstrap state is reset
+     * @param term the recorded Raft term, or 0 if there is none
+     * @param active the number of nodes with a recent heartbeat
+     * @param suspected the number of nodes that have missed heartbeats but still hold a lease
+     * @param failed the number of nodes whose lease has expired but which are still listed
+     * @param issues the issues that need an administrator's attention, most severe first
      */
     record NamespaceSummary(
             String name,
@@ -107,54 +117,60 @@ public interface ConsoleBackend {
             int active,
             int suspected,
             int failed,
-            List<Attention> attention) {
+            List<Issue> issues) {
         public NamespaceSummary {
-            attention = List.copyOf(attention);
+            issues = List.copyOf(issues);
         }
 
-        /** Returns the number of nodes in any state. */
+        /** Returns the total number of nodes, regardless of their state. */
         public int nodes() {
             return active + suspected + failed;
         }
 
-        /** Returns the severity of the worst issue. */
-        public Optional<Severity> worst() {
-            return attention.stream().map(Attention::severity).min(Comparator.naturalOrder());
+        /** Returns the highest severity of any issue, or empty if there are no issues. */
+        public Optional<Severity> worstSeverity() {
+            return issues.stream().map(Issue::severity).min(Comparator.naturalOrder());
         }
     }
 
-    /** The phase of the founding of a namespace's cluster. */
+    /** The bootstrap phase of a namespace's cluster. */
     enum BootstrapPhase {
-        /** No node was told to found it; the next node that registers will be. */
+        /** No node has permission to create the cluster. The next node that registers will receive that permission. */
         OPEN,
-        /** One node was told to found it; not yet confirmed. */
+        /** One node has permission to create the cluster, but it is not yet confirmed that the cluster has formed. */
         GRANTED,
-        /** Founded, for good. */
+        /** The cluster has formed. No node may create another cluster unless an operator resets the bootstrap state. */
         CONFIRMED
     }
 
-    /** @param since when it was first reported */
+    /**
+     * The current leader.
+     *
+     * @param since the time at which this leader was first reported
+     */
     record LeaderView(int nodeId, String address, Instant since) {}
 
     /**
-     * An issue that an administrator should look at.
+     * An issue that needs an administrator's attention.
      *
-     * @param what the fact, in one sentence without a full stop
-     * @param since when it began
-     * @param consequence what the gateway does because of it
-     * @param remedy what the administrator can do
+     * @param summary a one-sentence summary, without a final period
+     * @param since the time at which the issue began
+     * @param consequence how the issue affects the gateway's behavior
+     * @param remedy what the administrator can do about it
      */
-    record Attention(Severity severity, String what, Instant since, String consequence, String remedy) {}
+    record Issue(Severity severity, String summary, Instant since, String consequence, String remedy) {}
 
-    /** The severity, the worst first. */
+    /** The severity of an issue, most severe first. */
     enum Severity {
         PROBLEM,
         WARNING
     }
 
     /**
-     * @param heartbeatInterval how often nodes are asked to send a heartbeat
-     * @param nodeTimeout the silence after which a lease expires
+     * A namespace with its nodes.
+     *
+     * @param heartbeatInterval the interval at which nodes are expected to send heartbeats
+     * @param nodeTimeout the time without a heartbeat after which a lease expires
      */
     record NamespaceDetail(
             NamespaceSummary summary, List<NodeView> nodes, Duration heartbeatInterval, Duration nodeTimeout) {
@@ -164,12 +180,15 @@ public interface ConsoleBackend {
     }
 
     /**
-     * @param host an IP address or host name, as the node gave it
-     * @param leader whether it is the leader on record
-     * @param founder whether it was told to found the cluster of this epoch
-     * @param silence since its last heartbeat
-     * @param revision of the last change of this node
-     * @param claim what it last reported about the leader; empty: nothing since the gateway started
+     * The state of a node.
+     *
+     * @param host the IP address or host name with which the node registered
+     * @param leader whether the node is the recorded leader
+     * @param bootstrapNode whether the node was chosen to create the cluster in the current epoch
+     * @param heartbeatAge the time since the node's last heartbeat
+     * @param revision the revision of the node's last change
+     * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since
+     *     the gateway started
      */
     record NodeView(
             int id,
@@ -177,12 +196,12 @@ public interface ConsoleBackend {
             int port,
             NodeState state,
             boolean leader,
-            boolean founder,
+            boolean bootstrapNode,
             List<String> capabilities,
             Map<String, String> metadata,
             Instant joinedAt,
             Instant lastSeen,
-            Duration silence,
+            Duration heartbeatAge,
             long revision,
             Optional<LeaderClaim> claim) {
         public NodeView {
@@ -190,23 +209,28 @@ public interface ConsoleBackend {
             metadata = Map.copyOf(metadata);
         }
 
-        /** Returns whether a heartbeat came since the gateway started; silence from before is not known. */
-        public boolean isHeardSince(Instant start) {
+        /**
+         * Returns whether the node has sent a heartbeat since the gateway started. Heartbeat times are not kept across
+         * a gateway restart.
+         *
+         * @param start the time at which the gateway started
+         */
+        public boolean hasHeartbeatSince(Instant start) {
             return lastSeen.isAfter(start);
         }
     }
 
     /**
-     * A node's report of the leader.
+     * A node's report of which node is the leader.
      *
-     * @param leader the node that it named
-     * @param term of the election; 0: it gave none
-     * @param isOnRecord whether the registry agrees with it now. If not, it named another leader or an older term
-     * @param refusal what the node was answered if the report was refused; empty: it was accepted
+     * @param leader the id of the reported leader
+     * @param term the reported term, or 0 if the report had none
+     * @param matchesRegistry whether the report matches the leader and term that the gateway currently has recorded
+     * @param refusal the error that the node received if the report was refused, or empty if the report was accepted
      */
-    record LeaderClaim(int leader, long term, Instant at, boolean isOnRecord, String refusal) {}
+    record LeaderClaim(int leader, long term, Instant at, boolean matchesRegistry, String refusal) {}
 
-    /** A node's state; the word on the wire is the name in lower case. */
+    /** A node's state. The JSON API uses the constant's name in lower case. */
     enum NodeState {
         ACTIVE,
         SUSPECTED,

@@ -9,76 +9,107 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * The part of {@link ConsoleBackend} about single nodes, quotas, credentials and what happened. The same rules apply:
- * any thread, and no answer waits.
+ * The part of {@link ConsoleBackend} that reports on individual nodes, quotas, credentials and past events. All methods
+ * are thread-safe and return immediately.
  */
 public interface ConsoleReports {
 
-    /** Returns the quotas of a namespace and how much of them it uses; nothing if there is none of that name. */
-    List<QuotaUse> quotas(String namespace);
+    /** Returns a namespace's quotas and their usage, or an empty list if the namespace does not exist. */
+    List<QuotaReport> quotas(String namespace);
 
     /**
-     * Returns one node, or empty if the registry does not have it. Being asked, the gateway records the node's
-     * heartbeats for the next hour.
+     * Returns a node's details, or empty if the node is not in the registry. As a side effect, the gateway records the
+     * arrival times of the node's heartbeats for the next hour, so that the node's page can chart them.
      */
     Optional<NodeReport> node(String namespace, int id);
 
-    /** Returns how far a node has come that is about to join; what there is nothing known of is empty. */
-    JoinReport joining(String namespace, int id);
+    /**
+     * Returns a new node's progress through the three steps of joining: connecting, registering and sending a
+     * heartbeat. The report has one field per step, and a field is empty if the gateway has no data for that step.
+     */
+    JoinReport joinReport(String namespace, int id);
 
-    /** Returns the latest events that match, the newest first. */
+    /** Returns the latest matching events, newest first. */
     EventPage events(EventQuery query);
 
-    /** Returns the lines of the audit log that are known to fit together; empty: none. */
-    Optional<CheckedLines> checkedLines();
-
-    /** Returns the gateway's own certificates and the CAs of all namespaces, those that end first at the beginning. */
-    List<CredentialLife> credentials();
-
-    /** Returns why callers were refused since the start, the most frequent reason first. */
-    List<RefusalCount> refusals();
-
-    /** Returns the store that gateways share; {@link SharedStore#NONE}: this one has its own. */
-    SharedStore sharedStore();
-
-    /** Returns how the mesh clients (xDS) of a namespace are doing; nothing of one that has had none. */
-    MeshReport mesh(String namespace);
+    /**
+     * Returns the range of audit log lines whose hash chain is known to be intact, or empty if there are no such lines.
+     * The range covers the lines that the gateway verified at startup and the lines that it has written since.
+     */
+    Optional<VerifiedLines> verifiedLines();
 
     /**
-     * @param gateways those that share it, this one too
-     * @param undecided for how many namespaces none of them decides at the moment
-     * @param note what to know of the store; empty: nothing
+     * Returns the validity periods of the gateway's own certificates and of every namespace's CA certificates, ordered
+     * by expiry time.
      */
-    record SharedStore(List<SharingGateway> gateways, long undecided, String note) {
-        public static final SharedStore NONE = new SharedStore(List.of(), 0, "");
+    List<CertificateValidity> credentials();
+
+    /** Returns the number of refusals per reason since the gateway started, most frequent first. */
+    List<RefusalCount> refusals();
+
+    /** Returns the state of the gateway cluster, or {@link GatewayClusterView#NONE} for a standalone gateway. */
+    GatewayClusterView gatewayCluster();
+
+    /**
+     * Returns the status of a namespace's xDS clients. The report is empty if no xDS client has connected to the
+     * namespace.
+     */
+    XdsReport xds(String namespace);
+
+    /**
+     * The state of a gateway cluster.
+     *
+     * @param gateways all gateways that share the store, including this one
+     * @param unownedNamespaces the number of namespaces that no gateway currently owns
+     * @param note a warning about the shared store, or empty if there is none
+     */
+    record GatewayClusterView(List<GatewayMemberView> gateways, long unownedNamespaces, String note) {
+        public static final GatewayClusterView NONE = new GatewayClusterView(List.of(), 0, "");
     }
 
     /**
-     * @param what is counted, such as {@code live nodes}
-     * @param setting the quota's name in the configuration
-     * @param used empty: it is a rate, of which nothing is held that could be counted
-     * @param most the value in force
-     * @param configured the value in force unless an administrator has changed it
-     * @param isBytes whether the numbers are bytes
-     * @param change the administrator's; empty: the configured value is in force
+     * A quota and its usage.
+     *
+     * @param resource the limited resource, such as {@code live nodes}
+     * @param setting the name of the quota's setting
+     * @param used the amount in use, or empty for a rate limit
+     * @param limit the limit in effect
+     * @param configured the limit from the configuration, which applies unless an administrator overrides it
+     * @param isBytes whether the amounts are in bytes
+     * @param change the administrator's override, or empty if the configured limit is in effect
      */
-    record QuotaUse(
-            String what,
+    record QuotaReport(
+            String resource,
             String setting,
             OptionalLong used,
-            long most,
+            long limit,
             long configured,
             boolean isBytes,
-            Optional<QuotaChange> change) {}
+            Optional<QuotaChange> change) {
+        private static final int NEARLY_FULL_PERCENT = 80;
+
+        /** Returns the usage as a percentage of the limit, from 0 to 100. It is 0 for a rate limit. */
+        public long percentUsed() {
+            if (used.isEmpty()) {
+                return 0;
+            }
+            return limit == 0 ? 100 : Math.min(100, used.getAsLong() * 100 / limit);
+        }
+
+        public boolean isNearlyFull() {
+            return percentUsed() >= NEARLY_FULL_PERCENT;
+        }
+    }
 
     /**
-     * A node with what the gateway knows about it at this moment.
+     * The current details of a node.
      *
-     * @param stateSince when its state began
-     * @param epoch the bootstrap epoch in which it registered
-     * @param incarnation of its registration session, as {@link #incarnationText} prints it; 0: the client sends none
-     * @param connections that it has open, the latest first
-     * @param heartbeats recorded
+     * @param stateSince the time at which the node entered its current state
+     * @param epoch the namespace's epoch at the time the node registered
+     * @param incarnation the unsigned number that identifies this run of the node's process, or 0 if the client sends
+     *     none
+     * @param connections the node's open connections, oldest first
+     * @param heartbeats the recorded heartbeats
      */
     record NodeReport(
             ConsoleBackend.NodeView node,
@@ -94,15 +125,20 @@ public interface ConsoleReports {
             connections = List.copyOf(connections);
         }
 
-        /** Returns the incarnation as clients print it: unsigned. */
+        /**
+         * Formats the incarnation as an unsigned decimal number, as the client libraries do. An incarnation identifies
+         * one run of the node's process.
+         */
         public String incarnationText() {
             return Long.toUnsignedString(incarnation);
         }
     }
 
     /**
-     * @param since when the recording began; nothing is known of the time before
-     * @param times of heartbeats, the oldest first
+     * The recorded heartbeats of a node.
+     *
+     * @param since the time at which recording began
+     * @param times the arrival times, oldest first
      */
     record Heartbeats(Instant since, List<Instant> times) {
         public Heartbeats {
@@ -114,13 +150,15 @@ public interface ConsoleReports {
      * An open connection with the credentials that were accepted on it.
      *
      * @param address the remote {@code host:port}
-     * @param token what is known of the token accepted last; empty: none was yet
+     * @param token the most recently accepted token, or empty if none has been accepted yet
      */
     record ConnectionView(String address, CertificateView certificate, Optional<TokenView> token) {}
 
     /**
-     * @param serial in hex
-     * @param fingerprint SHA-256 of the DER, in hex
+     * The details of a client certificate.
+     *
+     * @param serial the serial number in hex
+     * @param fingerprint the SHA-256 hash of the DER encoding, in hex
      */
     record CertificateView(
             String spiffeId,
@@ -128,87 +166,103 @@ public interface ConsoleReports {
             String issuer,
             String serial,
             String fingerprint,
-            Instant from,
-            Instant until) {}
+            Instant validFrom,
+            Instant expiresAt) {}
 
     /**
-     * Facts about a token, never the token.
+     * The metadata of a token. It never contains the token itself.
      *
-     * @param id its {@code jti}, or a hash of one that has none
-     * @param until when it ends
+     * @param id the token's {@code jti} (JWT ID) claim, or a hash of the token if that claim is missing
+     * @param expiresAt the time at which the token expires
      */
-    record TokenView(String id, Instant until) {}
+    record TokenView(String id, Instant expiresAt) {}
 
     /**
-     * @param connection the latest that is open
-     * @param registeredAt when it registered; empty: the registry does not have it, or its lease has expired
-     * @param heardAt its last heartbeat after the registration
-     */
-    record JoinReport(Optional<ConnectionView> connection, Optional<Instant> registeredAt, Optional<Instant> heardAt) {}
-
-    /**
-     * A certificate that vouches for the gateway or for members of a namespace.
+     * How far a new node has progressed through connecting, registering and sending its first heartbeat.
      *
-     * @param namespace empty: the gateway's own
+     * @param connection the node's newest open connection
+     * @param registeredAt the time of registration, or empty if the node is not registered or its lease has expired
+     * @param lastHeartbeatAt the time of the last heartbeat since registration
      */
-    record CredentialLife(String namespace, String subject, String serial, Instant from, Instant until) {}
+    record JoinReport(
+            Optional<ConnectionView> connection, Optional<Instant> registeredAt, Optional<Instant> lastHeartbeatAt) {}
 
     /**
-     * A gateway that shares the registry.
+     * The validity period of a gateway certificate or of a namespace's CA certificate.
      *
-     * @param id the same for its whole life, restarts included
-     * @param nodes where nodes connect, as {@code host:port}
-     * @param console where browsers connect
-     * @param decidesFor for how many namespaces it decides
-     * @param isThis whether it is the one that was asked
-     * @param behind how many changes of the store it had still to follow when it last told
-     * @param toldAt when that was
+     * @param namespace the CA's namespace, or empty for a certificate of the gateway
      */
-    record SharingGateway(
+    record CertificateValidity(String namespace, String subject, String serial, Instant validFrom, Instant expiresAt) {}
+
+    /**
+     * A member of the gateway cluster.
+     *
+     * @param id the gateway's id, which is stable across restarts
+     * @param nodeAddress the address to which nodes connect, as {@code host:port}
+     * @param consoleUrl the URL of the gateway's console
+     * @param ownedNamespaces the number of namespaces that the gateway owns
+     * @param isSelf whether this is the gateway that serves the request
+     * @param lag the number of changes in the shared store that the gateway had not yet applied when it last reported
+     *     its status
+     * @param reportedAt the time at which the gateway last reported its status
+     */
+    record GatewayMemberView(
             String id,
-            String nodes,
-            String console,
+            String nodeAddress,
+            String consoleUrl,
             String version,
-            Instant since,
-            long decidesFor,
-            boolean isThis,
-            long behind,
-            Instant toldAt) {}
+            Instant startedAt,
+            long ownedNamespaces,
+            boolean isSelf,
+            long lag,
+            Instant reportedAt) {}
 
     /**
-     * @param streams that mesh clients have open
-     * @param leftOut nodes that they are not told of
-     * @param nacks how often they rejected what they were sent, since the gateway started
-     * @param lastNack the latest of them
+     * The status of a namespace's xDS clients.
+     *
+     * @param streams the number of open xDS streams
+     * @param excludedNodes the nodes that are excluded from xDS responses
+     * @param nacks the number of responses that clients have rejected since the gateway started
+     * @param lastNack the most recent rejection
      */
-    record MeshReport(int streams, List<LeftOutNode> leftOut, long nacks, Optional<MeshNack> lastNack) {
-        public static final MeshReport NOTHING = new MeshReport(0, List.of(), 0, Optional.empty());
+    record XdsReport(int streams, List<ExcludedNode> excludedNodes, long nacks, Optional<XdsNack> lastNack) {
+        public static final XdsReport EMPTY = new XdsReport(0, List.of(), 0, Optional.empty());
 
-        public MeshReport {
-            leftOut = List.copyOf(leftOut);
+        public XdsReport {
+            excludedNodes = List.copyOf(excludedNodes);
         }
     }
 
-    /** @param why in words, after "node 4: " */
-    record LeftOutNode(int node, String why) {}
-
     /**
-     * @param client such as {@code node 7}
-     * @param resources the kind that it rejected, such as {@code endpoints}
-     * @param message the client's reason
+     * A node that is excluded from xDS responses.
+     *
+     * @param reason a short phrase, such as "registered by host name"
      */
-    record MeshNack(Instant at, String client, String resources, String message) {}
+    record ExcludedNode(int node, String reason) {}
 
     /**
-     * @param reason a stable word, as callers get it
-     * @param remedy what to do about it
+     * An xDS client's rejection of a response.
+     *
+     * @param client the client's name, such as {@code node 7}
+     * @param resources the rejected resource type, such as {@code endpoints}
+     * @param message the client's error message
+     */
+    record XdsNack(Instant at, String client, String resources, String message) {}
+
+    /**
+     * The number of refusals for one reason.
+     *
+     * @param reason the machine-readable error reason that callers receive
+     * @param remedy how to fix the cause
      */
     record RefusalCount(String reason, long count, String remedy) {}
 
     /**
-     * @param events the newest first
-     * @param hasOlder whether there are more before them
-     * @param since the oldest event that is still held; empty: there is none
+     * A page of events.
+     *
+     * @param events the events, newest first
+     * @param hasOlder whether there are older matching events
+     * @param since the time of the oldest event in memory, or empty if there is none
      */
     record EventPage(List<GatewayEvent> events, boolean hasOlder, Optional<Instant> since) {
         public EventPage {
@@ -217,36 +271,39 @@ public interface ConsoleReports {
     }
 
     /**
-     * Lines of the audit log, of which each contains the hash of the one before: the gateway has read the end of the log
-     * when it started, and has written all later ones. Whether somebody edits them afterwards is for {@code
-     * scripts/audit-verify}.
+     * A range of audit log lines with an intact hash chain. The range covers the lines that the gateway verified at
+     * startup and the lines that the gateway has written since. The gateway never reads these lines again, so only
+     * {@code scripts/audit-verify} can detect later tampering.
      *
-     * @param head the number and hash of the last one, as that script takes it
+     * @param head the line number and hash of the last line, in the format that {@code audit-verify --head} accepts
      */
-    record CheckedLines(long from, long to, String head) {}
+    record VerifiedLines(long from, long to, String head) {}
 
     /**
-     * An event, as the audit log has it.
+     * An event from the audit log.
      *
-     * @param line its number in the audit log
-     * @param namespace empty: it concerns no namespace, or comes from a caller who has proven none
-     * @param what the facts, in one sentence each, without full stops
-     * @param caller as a SPIFFE ID, {@code console/admin}, {@code gateway}; for an unaccepted certificate what it
-     *     claims; empty: not known
-     * @param address where from; empty: from the gateway itself
-     * @param certificate its serial number in hex; empty: none
-     * @param method the call or action; empty: none
-     * @param reason why it was refused, a stable word; empty: it was not
-     * @param message details for people
-     * @param remedy what to do about a refusal; empty: nothing
-     * @param node that it is about, if it is about one
+     * @param line the event's line number in the audit log
+     * @param namespace the namespace, or empty if the event has none or the caller is not authenticated
+     * @param summary a summary of the whole event, in one sentence without a final period
+     * @param descriptions one sentence for each registry change in the event, or a single sentence for other kinds of
+     *     events
+     * @param caller a SPIFFE ID, a console user such as {@code console/admin}, or {@code gateway}; for a rejected
+     *     certificate, the identity that the certificate claims; empty if unknown
+     * @param address the caller's address, or empty if the gateway itself caused the event
+     * @param certificate the serial number of the caller's certificate in hex, or empty if there is none
+     * @param method the name of the call or action, or empty if there is none
+     * @param reason the machine-readable error reason of a refusal, or empty if nothing was refused
+     * @param message human-readable details
+     * @param remedy how to fix the cause of a refusal, or empty if there is no advice
+     * @param node the id of the node that the event concerns, if any
      */
     record GatewayEvent(
             long line,
             Instant time,
             EventKind kind,
             String namespace,
-            List<String> what,
+            String summary,
+            List<String> descriptions,
             String caller,
             String address,
             String certificate,
@@ -256,11 +313,14 @@ public interface ConsoleReports {
             String remedy,
             OptionalInt node) {
         public GatewayEvent {
-            what = List.copyOf(what);
+            descriptions = List.copyOf(descriptions);
         }
 
-        /** Returns this without the address of a user of the console: that is for those who see all namespaces. */
-        public GatewayEvent withoutUsersAddress() {
+        /**
+         * Returns a copy of this event with the console user's IP address removed. Such an address may be shown only to
+         * users who have access to all namespaces. An event that did not come from the console is returned unchanged.
+         */
+        public GatewayEvent withoutConsoleUserAddress() {
             return kind != EventKind.CONSOLE
                     ? this
                     : new GatewayEvent(
@@ -268,7 +328,8 @@ public interface ConsoleReports {
                             time,
                             kind,
                             namespace,
-                            what,
+                            summary,
+                            descriptions,
                             caller,
                             "",
                             certificate,
@@ -279,25 +340,28 @@ public interface ConsoleReports {
                             node);
         }
 
-        /** Returns whether the caller is only what a certificate claims that was not accepted. */
-        public boolean isClaimed() {
+        /**
+         * Returns whether the caller's name comes from a certificate that the gateway rejected. Such a name may be
+         * forged.
+         */
+        public boolean isCallerUnverified() {
             return kind == EventKind.REFUSAL && namespace.isEmpty() && !caller.isEmpty();
         }
     }
 
     /** The kinds of events. */
     enum EventKind {
-        /** Of a registry: nodes, leaders, bootstrap. */
+        /** A change to a namespace's nodes, leader or bootstrap state. */
         CHANGE,
-        /** An accepted connection or token. */
+        /** The gateway accepted a client's connection or token. */
         ACCESS,
-        /** A refused connection, token or call. */
+        /** The gateway refused a client's connection, token or call. */
         REFUSAL,
-        /** Files that were taken, or could not be. */
+        /** A successful or failed reload of configuration, certificate or key files. */
         CONFIGURATION,
         /** Sign-ins and actions in the console. */
         CONSOLE,
-        /** The gateway's start and end, and its audit log. */
+        /** The gateway's startup or shutdown, or an event about the audit log itself. */
         GATEWAY
     }
 }

@@ -8,17 +8,19 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Which events to return.
+ * A filter for events.
  *
- * @param visible the namespaces whose events the viewer may see; empty: all, and the events of none, among them what
- *     strangers claim
- * @param namespace {@link ConsoleBackend#GATEWAY}: those of no namespace; empty: of all
- * @param kind empty: any
- * @param node which they are about; empty: any or none
- * @param reason of a refusal; empty: any or none
- * @param text a part of what is shown, in either case; empty: any
- * @param before the events before this line; {@link Long#MAX_VALUE}: the newest
- * @param most how many at most
+ * @param visible the namespaces whose events the user may see. If absent, the user may see all events, including those
+ *     that have no namespace, such as refusals of unauthenticated clients.
+ * @param namespace the namespace to match, {@link ConsoleBackend#GATEWAY} for events without a namespace, or empty to
+ *     match all
+ * @param kind the kind to match, or empty to match all
+ * @param node the node id to match, or empty to match all
+ * @param reason the refusal reason to match, or empty to match all
+ * @param text text that must occur, ignoring case, in one of the event's displayed fields, or empty to match all
+ * @param before an audit log line number; only events on earlier lines match, so {@link Long#MAX_VALUE} selects the
+ *     newest events
+ * @param limit the maximum number of events to return
  */
 public record EventQuery(
         Optional<Set<String>> visible,
@@ -28,10 +30,10 @@ public record EventQuery(
         String reason,
         String text,
         long before,
-        int most) {
+        int limit) {
 
     /** Returns the query for the newest events of all kinds. */
-    public static EventQuery newest(int most) {
+    public static EventQuery newest(int limit) {
         return new EventQuery(
                 Optional.empty(),
                 Optional.empty(),
@@ -40,55 +42,59 @@ public record EventQuery(
                 "",
                 "",
                 Long.MAX_VALUE,
-                most);
+                limit);
     }
 
-    /** Returns this query for a viewer who may see these namespaces alone. */
+    /**
+     * Returns a copy of this query that matches only events in {@code namespaces}, which are the namespaces that the
+     * user may view.
+     */
     public EventQuery within(Set<String> namespaces) {
-        return new EventQuery(Optional.of(Set.copyOf(namespaces)), namespace, kind, node, reason, text, before, most);
+        return new EventQuery(Optional.of(Set.copyOf(namespaces)), namespace, kind, node, reason, text, before, limit);
     }
 
-    public EventQuery in(String oneNamespace) {
-        return new EventQuery(visible, Optional.of(oneNamespace), kind, node, reason, text, before, most);
+    public EventQuery inNamespace(String name) {
+        return new EventQuery(visible, Optional.of(name), kind, node, reason, text, before, limit);
     }
 
-    public EventQuery of(EventKind oneKind) {
-        return new EventQuery(visible, namespace, Optional.of(oneKind), node, reason, text, before, most);
+    public EventQuery ofKind(EventKind eventKind) {
+        return new EventQuery(visible, namespace, Optional.of(eventKind), node, reason, text, before, limit);
     }
 
-    public EventQuery about(int oneNode) {
-        return new EventQuery(visible, namespace, kind, OptionalInt.of(oneNode), reason, text, before, most);
+    public EventQuery aboutNode(int nodeId) {
+        return new EventQuery(visible, namespace, kind, OptionalInt.of(nodeId), reason, text, before, limit);
     }
 
     public EventQuery beforeLine(long line) {
-        return new EventQuery(visible, namespace, kind, node, reason, text, line, most);
+        return new EventQuery(visible, namespace, kind, node, reason, text, line, limit);
     }
 
     public boolean matches(GatewayEvent event) {
         return event.line() < before
                 && (visible.isEmpty() || visible.get().contains(event.namespace()))
-                && (namespace.isEmpty() || namespace.get().equals(owner(event)))
+                && (namespace.isEmpty() || namespace.get().equals(namespaceOf(event)))
                 && (kind.isEmpty() || kind.get() == event.kind())
                 && (node.isEmpty() || node.equals(event.node()))
                 && (reason.isEmpty() || reason.equals(event.reason()))
                 && (text.isEmpty() || hasText(event));
     }
 
-    private static String owner(GatewayEvent event) {
+    private static String namespaceOf(GatewayEvent event) {
         return event.namespace().isEmpty() ? ConsoleBackend.GATEWAY : event.namespace();
     }
 
     private boolean hasText(GatewayEvent event) {
-        return event.what().stream().anyMatch(this::isIn)
-                || isIn(event.caller())
-                || isIn(event.address())
-                || isIn(event.certificate())
-                || isIn(event.method())
-                || isIn(event.reason())
-                || isIn(event.message());
+        return containsText(event.summary())
+                || event.descriptions().stream().anyMatch(this::containsText)
+                || containsText(event.caller())
+                || containsText(event.address())
+                || containsText(event.certificate())
+                || containsText(event.method())
+                || containsText(event.reason())
+                || containsText(event.message());
     }
 
-    private boolean isIn(String value) {
+    private boolean containsText(String value) {
         return value.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT));
     }
 }

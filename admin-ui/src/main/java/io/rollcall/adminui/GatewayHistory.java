@@ -3,12 +3,14 @@ package io.rollcall.adminui;
 import java.time.Duration;
 
 /**
- * What the gateway keeps of the last hour, in memory. It is lost at a restart.
+ * Gateway-wide measurements of the last hour, for the console's charts. This history is kept in memory and lost on
+ * restart.
  *
- * @param interval between two samples
- * @param handlingMicros 99 of 100 calls in the interval were answered within this time; -1: there was no call
- * @param bytes the memory it takes
- * @param mostBytes the memory it may take
- * @param leftOut the namespaces of which nothing is kept, since that memory is used up
+ * @param interval the time between two samples
+ * @param latencyMicros the 99th percentile of call latency in each interval, in microseconds; -1 if there was no call
+ * @param bytes the memory used by the history
+ * @param maxBytes the memory limit for the history
+ * @param excludedNamespaces the number of namespaces that have no history because the memory limit was reached
  */
-public record GatewayHistory(Duration interval, Samples handlingMicros, long bytes, long mostBytes, int leftOut) {}
+public record GatewayHistory(
+        Duration interval, Samples latencyMicros, long bytes, long maxBytes, int excludedNamespaces) {}

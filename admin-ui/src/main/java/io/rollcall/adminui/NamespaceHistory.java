@@ -5,22 +5,24 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The last hour of a namespace. Its samples have the interval of {@link GatewayHistory#interval}.
+ * The history of a namespace over the last hour, sampled every {@link GatewayHistory#interval}.
  *
- * @param sampledAt when the last samples were taken; without any, when the recording began
- * @param leaders one after the other, the oldest first; each until the next one begins, the last until now
- * @param heartbeats accepted in each interval
- * @param silenceMillis 99 of 100 live nodes were heard from within this time, at the end of each interval; -1: there was
- *     no live node
- * @param active nodes at the end of each interval, and so on
- * @param joined registration sessions that began in each interval
- * @param left those that ended; a node that registers again counts in both
+ * @param sampledAt the time of the latest samples, or the start of recording if there are none yet
+ * @param leaders the successive leaders, oldest first; each span lasts until the next one begins
+ * @param heartbeats the number of heartbeats accepted in each interval
+ * @param heartbeatAgeMillis the 99th percentile of the nodes' heartbeat ages (the time since the last heartbeat),
+ *     measured at the end of each interval. Failed nodes are excluded. A sample is -1 if there was no node to measure.
+ * @param active the number of active nodes at the end of each interval; {@code suspected} and {@code failed} count the
+ *     other states in the same way
+ * @param joined the number of nodes that joined in each interval
+ * @param left the number of nodes that left in each interval; a node that registers again counts as both leaving and
+ *     joining
  */
 public record NamespaceHistory(
         Instant sampledAt,
         List<LeaderSpan> leaders,
         Samples heartbeats,
-        Samples silenceMillis,
+        Samples heartbeatAgeMillis,
         Samples active,
         Samples suspected,
         Samples failed,
@@ -31,10 +33,10 @@ public record NamespaceHistory(
     }
 
     /**
-     * A time with one leader, or with none.
+     * A period during which the leader did not change.
      *
-     * @param node empty: there was none
-     * @param term 0: none was reported
+     * @param node the leader's id, or empty if there was no leader
+     * @param term the term, or 0 if none was reported
      */
     public record LeaderSpan(Instant since, OptionalInt node, long term) {}
 }

@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Nodes as cells, ordered by id. In a large namespace several neighbours share a cell, which shows the
- * worst state among them. Immutable.
+ * The nodes of a namespace as cells of the fleet map (the console's grid of all nodes), ordered by id. In a large
+ * namespace, several adjacent nodes share a cell, which shows the worst of their states. Immutable.
  *
  * <pre>
- *   nodes  1 active, 2 active and leader, 3 failed, 9 active
- *   cells  1 ACTIVE  2 ACTIVE, leader     3 FAILED  9 ACTIVE        (one node per cell)
- *          1 ACTIVE, leader               3 FAILED                  (two)
+ *   nodes:               1 active     2 active, leader     3 failed     9 active
+ *   one node per cell:   [ACTIVE]     [ACTIVE, leader]     [FAILED]     [ACTIVE]
+ *   two nodes per cell:  [ACTIVE, leader             ]     [FAILED             ]
  * </pre>
  */
 public final class NodeCells {
@@ -27,7 +27,10 @@ public final class NodeCells {
         this.leaders = leaders;
     }
 
-    /** Collects nodes in the order of their ids. Used by one thread, for one result. */
+    /**
+     * Builds the cells from nodes, which must be added in id order. Not thread-safe, and not reusable after
+     * {@link #build}.
+     */
     public static final class Builder {
         private final int nodesPerCell;
         private final int[] firstIds;
@@ -36,15 +39,15 @@ public final class NodeCells {
         private int nodes;
 
         /**
-         * @param nodesPerCell 1 or more
-         * @param most how many nodes are added at most
+         * @param nodesPerCell the number of nodes per cell, at least 1
+         * @param maxNodes the maximum number of nodes that will be added
          */
-        public Builder(int nodesPerCell, int most) {
+        public Builder(int nodesPerCell, int maxNodes) {
             if (nodesPerCell < 1) {
                 throw new IllegalArgumentException("nodes per cell: " + nodesPerCell + " (expected: 1 or more)");
             }
             this.nodesPerCell = nodesPerCell;
-            this.firstIds = new int[cells(most)];
+            this.firstIds = new int[cellCount(maxNodes)];
             this.states = new NodeState[firstIds.length];
         }
 
@@ -65,12 +68,12 @@ public final class NodeCells {
         }
 
         public NodeCells build() {
-            int cells = cells(nodes);
+            int cells = cellCount(nodes);
             return new NodeCells(nodesPerCell, Arrays.copyOf(firstIds, cells), Arrays.copyOf(states, cells), leaders);
         }
 
-        private int cells(int ofNodes) {
-            return (int) (((long) ofNodes + nodesPerCell - 1) / nodesPerCell);
+        private int cellCount(int nodeCount) {
+            return (int) (((long) nodeCount + nodesPerCell - 1) / nodesPerCell);
         }
     }
 
@@ -83,12 +86,15 @@ public final class NodeCells {
         return firstIds.length;
     }
 
-    /** Returns the lowest node id of a cell. */
+    /** Returns the lowest id among the nodes in the given cell. */
     public int firstId(int cell) {
         return firstIds[cell];
     }
 
-    /** Returns the worst state of a cell's nodes. */
+    /**
+     * Returns the worst state among the nodes in the given cell. Failed is worse than suspected, which is worse than
+     * active.
+     */
     public NodeState state(int cell) {
         return states[cell];
     }

@@ -4,25 +4,32 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The part of the console's interface that shows many nodes at once, and the last hour. As {@link ConsoleBackend}: any
- * thread, answers at once.
+ * The part of {@link ConsoleBackend} that supplies the data for the fleet map (a grid with one cell per node) and for
+ * the charts of the last hour. All methods are thread-safe and return immediately.
  *
- * <p>Whatever belongs to a namespace is asked for by its name.
+ * <p>Methods that return a namespace's data take its name as a parameter, so that access can be checked per namespace.
  */
 public interface OverviewBackend {
     /**
-     * Returns the nodes of a namespace as cells of a map; empty if there is none of that name.
+     * Returns a namespace's nodes as cells of the fleet map (the console's grid of nodes), or empty if the namespace
+     * does not exist.
      *
-     * @param nodesPerCell 1 or more
+     * @param nodesPerCell the number of nodes per cell, at least 1
      */
     Optional<NodeCells> cells(String namespace, int nodesPerCell);
 
-    /** Returns the last hour of a namespace; empty if there is none of that name, or nothing is kept of it. */
+    /**
+     * Returns the history from which a namespace's charts are drawn, or empty if the namespace does not exist or has no
+     * history.
+     */
     Optional<NamespaceHistory> history(String namespace);
 
-    /** Returns what the gateway keeps of the last hour, and how fast it answered. Says nothing of any namespace. */
+    /**
+     * Returns the gateway's call latency over the last hour, and the memory used to store chart history. The result
+     * contains no namespace-specific data.
+     */
     GatewayHistory gatewayHistory();
 
-    /** Returns when the certificate ends that the gateway shows to nodes and browsers. */
-    Instant certificateEnd();
+    /** Returns the expiry time of the certificate that the gateway presents to nodes and browsers. */
+    Instant certificateExpiry();
 }

@@ -3,7 +3,7 @@ package io.rollcall.adminui;
 import java.util.Arrays;
 import java.util.Collection;
 
-/** Numbers measured at equal intervals, the oldest first; the last one is of now. Immutable. */
+/** A series of values measured at equal intervals, oldest first. The last value is the current one. Immutable. */
 public final class Samples {
     private final int[] values;
 
@@ -23,23 +23,26 @@ public final class Samples {
         return values[index];
     }
 
-    /** Returns the newest number; 0 if there is none. */
+    /** Returns the newest value, or 0 if the series is empty. */
     public int last() {
         return values.length == 0 ? 0 : values[values.length - 1];
     }
 
-    /** Returns the largest number; 0 if there is none above it. */
+    /** Returns the largest value, or 0 if no value is positive. */
     public int largest() {
         return Math.max(0, Arrays.stream(values).max().orElse(0));
     }
 
-    /** Adds up numbers of the same moments; a shorter series counts as 0 before it began. */
+    /**
+     * Returns the element-wise sum of several series, aligned at their newest values. Shorter series are padded with
+     * leading zeros.
+     */
     public static Samples sum(Collection<Samples> all) {
         int[] sum = new int[all.stream().mapToInt(Samples::size).max().orElse(0)];
-        for (Samples one : all) {
-            int offset = sum.length - one.size();
-            for (int i = 0; i < one.size(); i++) {
-                sum[offset + i] += one.values[i];
+        for (Samples series : all) {
+            int offset = sum.length - series.size();
+            for (int i = 0; i < series.size(); i++) {
+                sum[offset + i] += series.values[i];
             }
         }
         return new Samples(sum);

@@ -23,17 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All records of one kind in a {@link ConsoleStore}: read from memory, written to the store first. Changes by other
- * gateways that share the store appear by themselves. Thread-safe; a caller that reads and then writes needs a lock of
- * its own.
+ * A write-through cache of all records of one kind in a {@link ConsoleStore}. Changes made by other gateways that share
+ * the store appear automatically. Thread-safe, but callers need their own lock to make a read-modify-write atomic.
  *
- * @param <T> a Java record
+ * @param <T> the Java record type that is stored
  */
 public final class StoredRecords<T> {
 
     private static final Logger log = LoggerFactory.getLogger(StoredRecords.class);
 
-    /** Writes a record's components alone, and ignores those that a later build has added. */
+    /**
+     * The JSON mapper for stored records. It writes only a Java record's components. When reading, it ignores unknown
+     * fields, because a newer gateway version may have added some.
+     */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .addModule(new JavaTimeModule())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -50,32 +52,33 @@ public final class StoredRecords<T> {
     private final Consumer<T> onChange;
     private final Map<String, T> byKey = new ConcurrentHashMap<>();
 
-    /** @throws IOException if the store cannot be read, or holds a record that is none of this type */
+    /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
     public StoredRecords(ConsoleStore store, Kind kind, Class<T> type) throws IOException {
         this(store, kind, type, changed -> {});
     }
 
     /**
-     * As {@link #StoredRecords(ConsoleStore, Kind, Class)}.
+     * Loads the records and registers a change listener.
      *
-     * @param onChange called with each record that was added or removed, after the change is visible here and before
-     *     {@link #put} or {@link #remove} returns; by any thread; must return at once and not throw
+     * @param onChange called with each added or removed record, after the change is visible and before {@link #put} or
+     *     {@link #remove} returns. The callback may run on any thread and must not block or throw
      */
     public StoredRecords(ConsoleStore store, Kind kind, Class<T> type, Consumer<T> onChange) throws IOException {
         this.store = store;
         this.kind = kind;
         this.type = type;
         this.onChange = onChange;
-        synchronized (this) { // what others change meanwhile comes after what is read here
+        synchronized (this) { // Holding this lock makes onStoreChange() wait for the initial load.
             for (Map.Entry<String, String> stored :
-                    store.all(kind, this::changedInStore).entrySet()) {
+                    store.all(kind, this::onStoreChange).entrySet()) {
                 try {
                     byKey.put(stored.getKey(), JSON.readValue(stored.getValue(), type));
                 } catch (JsonProcessingException e) {
                     throw new IOException(
-                            "the console's record " + kind + " '" + stored.getKey()
-                                    + "' is damaged; restore console.db, or move it away to begin with a new"
-                                    + " administrator, no blocked certificates and the configured quotas",
+                            "the console's stored " + kind + " record '" + stored.getKey()
+                                    + "' is damaged; restore console.db from a backup, or move console.db elsewhere to start"
+                                    + " with an empty database, which discards all accounts, API tokens, certificate blocks"
+                                    + " and quota overrides",
                             e);
                 }
             }
@@ -83,18 +86,23 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Takes a change from the store. If another gateway has changed a record that is being written here, the store's
-     * order counts, so this waits until that is done.
+     * Applies a change reported by the store. When several gateways write the same record, the order of the store's
+     * reports determines the final value. This method therefore waits for any local write in progress. Without the
+     * wait, the local write could overwrite a newer value in the cache.
      */
-    private synchronized void changedInStore(String key, @Nullable String json) {
+    private synchronized void onStoreChange(String key, @Nullable String json) {
         if (json == null) {
-            forget(key);
+            evict(key);
             return;
         }
         try {
-            show(key, JSON.readValue(json, type));
+            cache(key, JSON.readValue(json, type));
         } catch (JsonProcessingException e) {
-            log.error("another gateway's change of {} '{}' cannot be read; the record stays as it was", kind, key, e);
+            log.error(
+                    "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
+                    kind,
+                    key,
+                    e);
         }
     }
 
@@ -102,68 +110,80 @@ public final class StoredRecords<T> {
         return Optional.ofNullable(byKey.get(key));
     }
 
-    /** Returns a copy, in no order. */
+    /** Returns a copy of all records, in no particular order. */
     public Collection<T> all() {
         return List.copyOf(byKey.values());
     }
 
-    /** Returns the keys of the records that are meant. */
-    public List<String> keys(Predicate<T> isMeant) {
+    /** Returns the keys of the matching records. */
+    public List<String> keys(Predicate<T> filter) {
         return byKey.entrySet().stream()
-                .filter(entry -> isMeant.test(entry.getValue()))
+                .filter(entry -> filter.test(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /** Stores it, then shows it. */
+    /** Writes a record to the store and then to the cache. */
     public synchronized void put(String key, T value) throws IOException {
-        store.put(kind, key, json(value));
-        show(key, value);
+        store.put(kind, key, toJson(value));
+        cache(key, value);
     }
 
-    /** Removes it from the store, then from view. */
+    /** Removes a record from the store and then from the cache. */
     public synchronized void remove(String key) throws IOException {
         store.remove(kind, key);
-        forget(key);
+        evict(key);
     }
 
-    /** Shows it at once, and stores it if that is possible: else it lasts until the next start. */
-    public synchronized void putIfPossible(String key, T value) {
-        show(key, value);
+    /**
+     * Caches a record immediately and tries to write it to the store. If the write fails, the record is lost on
+     * restart.
+     */
+    public synchronized void putBestEffort(String key, T value) {
+        cache(key, value);
         try {
-            store.put(kind, key, json(value));
+            store.put(kind, key, toJson(value));
         } catch (IOException e) {
-            log.warn("a record of the console ({}) lasts only until the next start: {}", kind, e.getMessage());
+            log.warn(
+                    "Cannot store a console {} record, so it will be lost when the gateway restarts: {}",
+                    kind,
+                    e.getMessage());
         }
     }
 
-    /** Removes it from view at once, and from the store if that is possible: else it is back after the next start. */
-    public synchronized void removeIfPossible(String key) {
-        forget(key);
+    /**
+     * Removes a record from the cache immediately and tries to delete it from the store. If that fails, the record
+     * reappears on restart.
+     */
+    public synchronized void removeBestEffort(String key) {
+        evict(key);
         try {
             store.remove(kind, key);
         } catch (IOException e) {
-            log.warn("a record of the console ({}) is removed only until the next start: {}", kind, e.getMessage());
+            log.warn(
+                    "Cannot delete a console {} record, so it will reappear when the gateway restarts: {}",
+                    kind,
+                    e.getMessage());
         }
     }
 
-    private void show(String key, T value) {
+    private void cache(String key, T value) {
         byKey.put(key, value);
         onChange.accept(value);
     }
 
-    private void forget(String key) {
+    private void evict(String key) {
         T removed = byKey.remove(key);
         if (removed != null) {
             onChange.accept(removed);
         }
     }
 
-    private String json(T value) {
+    private String toJson(T value) {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("records of text, numbers and times always write", e);
+            throw new IllegalStateException("cannot serialize a console record", e);
         }
     }
 }

@@ -11,14 +11,14 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may decide who gets in, and when a decision takes effect: at once. */
+/** Tests who may manage accounts and API tokens, and that a change to an account or token takes effect immediately. */
 class AccountsTest extends ConsoleTest {
     private Browser admin;
 
     @BeforeEach
     void signIn() throws Exception {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-        fixture.backend.found("beta", 1, List.of(FakeBackend.leader(6)));
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+        fixture.backend.putNamespace("beta", 1, List.of(FakeBackend.leader(6)));
         admin = fixture.signedIn();
     }
 
@@ -35,79 +35,80 @@ class AccountsTest extends ConsoleTest {
     }
 
     @Test
-    void newAccount_signsInOnce_choosesAPassword_andSeesItsNamespaces() throws Exception {
-        String oneTime = ConsoleFixture.secret(add("anna", ConsoleFixture.access("operator", "alpha")));
-        Browser anna = fixture.stranger();
-        assertThat(anna.signInAs("anna", oneTime).statusCode()).isEqualTo(303);
+    void newAccount_replacesOneTimePassword_andSeesOnlyItsNamespaces() throws Exception {
+        String oneTimePassword = ConsoleFixture.secret(add("anna", ConsoleFixture.access("operator", "alpha")));
+        Browser anna = fixture.newBrowser();
+        assertThat(anna.signInAs("anna", oneTimePassword).statusCode()).isEqualTo(303);
         assertThat(anna.choosePassword("the password of anna").statusCode()).isEqualTo(303);
         assertThat(anna.get("/account").body()).contains("operator of alpha").doesNotContain("href=\"/accounts\"");
         assertThat(anna.get("/").body()).contains("/namespaces/alpha").doesNotContain("beta");
         assertThat(admin.get("/accounts").body()).contains("data-user=\"anna\"", "you");
-        assertThat(fixture.audit.told())
-                .contains("acts: admin from 127.0.0.1: add-account anna: operator of alpha")
+        assertThat(fixture.audit.entries())
+                .contains("action: admin from 127.0.0.1: add-account anna: operator of alpha")
                 .contains("signed in: anna from 127.0.0.1");
     }
 
     @Test
-    void theJson_hasWhoMayDoWhat_andNoSecrets() {
+    void accountsApi_listsRoles_andNoSecrets() {
         add("anna", ConsoleFixture.access("operator", "alpha"));
         assertThat(admin.get("/api/v1/accounts").body())
                 .contains(
-                        "{\"user\":\"anna\",\"access\":{\"everywhere\":null,\"namespaces\":{\"alpha\":\"operator\"}},\"password_due\":true}")
-                .contains("\"everywhere\":\"administrator\"")
+                        "{\"user\":\"anna\",\"access\":{\"global_role\":null,\"namespaces\":{\"alpha\":\"operator\"}},\"must_change_password\":true}")
+                .contains("\"global_role\":\"administrator\"")
                 .doesNotContain("argon2", "version");
         assertThat(admin.get("/api/v1/tokens").body()).isEqualTo("{\"tokens\":[]}");
     }
 
     @Test
-    void aFormThatIsWrong_saysWhy_andKeepsWhatWasEntered() {
+    void invalidForm_showsAnError_andKeepsTheInput() {
         assertThat(add("anna", ConsoleFixture.access("viewer", "Alpha!")).body())
                 .contains("'Alpha!'", "value=\"anna\"", "value=\"Alpha!\"");
-        Map<String, String> nowhere = new HashMap<>(ConsoleFixture.access("viewer"));
-        nowhere.put("scope", "named");
-        HttpResponse<String> answer = add("anna", nowhere);
-        assertThat(answer.statusCode()).isEqualTo(422);
-        assertThat(answer.body()).contains("Name at least one namespace");
-        assertThat(add("admin", ConsoleFixture.access("viewer")).body()).contains("There is an account admin already.");
-        assertThat(add("two words", ConsoleFixture.access("viewer")).body()).contains("A user name has");
+        Map<String, String> noNamespaces = new HashMap<>(ConsoleFixture.access("viewer"));
+        noNamespaces.put("scope", "named");
+        HttpResponse<String> response = add("anna", noNamespaces);
+        assertThat(response.statusCode()).isEqualTo(422);
+        assertThat(response.body()).contains("Enter at least one namespace");
+        assertThat(add("admin", ConsoleFixture.access("viewer")).body())
+                .contains("An account named admin already exists.");
+        assertThat(add("two words", ConsoleFixture.access("viewer")).body()).contains("A user name must have");
         assertThat(add("anna", ConsoleFixture.access("owner")).body()).contains("Choose a role.");
         assertThat(add("anna", ConsoleFixture.access("viewer", "gateway")).body())
-                .contains("stands for the gateway itself");
+                .contains("is reserved for the gateway itself");
         assertThat(admin.get("/accounts").body()).doesNotContain("data-user=\"anna\"");
     }
 
     @Test
-    void anotherRole_aResetAndARemoval_endSessionsAndStreamsAtOnce() throws Exception {
+    void roleChangeResetAndRemoval_endSessionsAndStreamsImmediately() throws Exception {
         Browser anna = fixture.signedIn("anna", "viewer", "alpha");
         try (Browser.Stream stream = anna.events("/api/v1/events")) {
             await().until(() -> stream.lines().contains("event: hello"));
             assertThat(post(admin, "/accounts/anna/access", ConsoleFixture.access("viewer", "beta"))
                             .statusCode())
                     .isEqualTo(303);
-            await().until(stream::ended);
+            await().until(stream::isClosed);
         }
         assertThat(anna.get("/").statusCode()).isEqualTo(303);
         anna.signInAs("anna", "the password of anna");
         assertThat(anna.get("/").body()).contains("/namespaces/beta").doesNotContain("alpha");
 
-        String oneTime = ConsoleFixture.secret(post(admin, "/accounts/anna/password", Map.of()));
+        String oneTimePassword = ConsoleFixture.secret(post(admin, "/accounts/anna/password", Map.of()));
         assertThat(anna.get("/").statusCode()).isEqualTo(303);
         assertThat(anna.signInAs("anna", "the password of anna").statusCode()).isEqualTo(401);
-        assertThat(anna.signInAs("anna", oneTime).statusCode()).isEqualTo(303);
+        assertThat(anna.signInAs("anna", oneTimePassword).statusCode()).isEqualTo(303);
         assertThat(anna.choosePassword("another password").statusCode()).isEqualTo(303);
 
         assertThat(post(admin, "/accounts/anna/remove", Map.of()).statusCode()).isEqualTo(303);
         assertThat(anna.get("/").statusCode()).isEqualTo(303);
         assertThat(anna.signInAs("anna", "another password").statusCode()).isEqualTo(401);
-        assertThat(fixture.audit.told())
+        assertThat(fixture.audit.entries())
                 .contains(
-                        "acts: admin from 127.0.0.1: change-account anna: viewer of beta (was viewer of alpha)",
-                        "acts: admin from 127.0.0.1: reset-password anna: viewer of beta",
-                        "acts: admin from 127.0.0.1: remove-account anna");
+                        "action: admin from 127.0.0.1: change-account anna: viewer of beta (was viewer of alpha)",
+                        "action: admin from 127.0.0.1: reset-password anna: viewer of beta",
+                        "action: admin from 127.0.0.1: remove-account anna");
     }
 
     @Test
-    void lastAdministrator_canBeNeitherRemovedNorLimited() throws Exception {
+    void lastAdministrator_cannotBeRemovedOrDemoted() throws Exception {
         fixture.signedIn("anna", "administrator", "alpha");
         assertThat(post(admin, "/accounts/admin/remove", Map.of()).statusCode()).isEqualTo(409);
         assertThat(post(admin, "/accounts/admin/access", ConsoleFixture.access("viewer"))
@@ -122,8 +123,8 @@ class AccountsTest extends ConsoleTest {
     }
 
     @Test
-    void othersThanAdministratorsOfAllNamespaces_seeNoAccounts_andChangeNone() throws Exception {
-        for (Browser one : List.of(
+    void usersWithoutGlobalAdminRole_cannotViewOrChangeAccounts() throws Exception {
+        for (Browser browser : List.of(
                 fixture.signedIn("anna", "administrator", "alpha", "beta"), fixture.signedIn("bob", "operator"))) {
             for (String path : List.of(
                     "/accounts",
@@ -132,9 +133,9 @@ class AccountsTest extends ConsoleTest {
                     "/tokens",
                     "/api/v1/accounts",
                     "/api/v1/tokens")) {
-                HttpResponse<String> answer = one.get(path);
-                assertThat(answer.statusCode()).isEqualTo(403);
-                assertThat(answer.body()).doesNotContain("data-user", "There is no account");
+                HttpResponse<String> response = browser.get(path);
+                assertThat(response.statusCode()).isEqualTo(403);
+                assertThat(response.body()).doesNotContain("data-user", "There is no account");
             }
             for (String path : List.of(
                     "/accounts",
@@ -143,7 +144,7 @@ class AccountsTest extends ConsoleTest {
                     "/accounts/admin/remove",
                     "/tokens",
                     "/tokens/job/remove")) {
-                assertThat(post(one, path, ConsoleFixture.access("administrator"))
+                assertThat(post(browser, path, ConsoleFixture.access("administrator"))
                                 .statusCode())
                         .isEqualTo(403);
             }
@@ -152,8 +153,8 @@ class AccountsTest extends ConsoleTest {
     }
 
     @Test
-    void apiToken_opensTheApiAlone_untilItsEndOrRemoval() throws Exception {
-        String token = fixture.token("job", "viewer", "alpha");
+    void apiToken_grantsOnlyApiAccess_untilExpiredOrRemoved() throws Exception {
+        String token = fixture.createToken("job", "viewer", "alpha");
         assertThat(store.content()).contains("job").doesNotContain(token);
         assertThat(withToken("/api/v1/namespaces", token).body())
                 .contains("\"alpha\"")
@@ -162,29 +163,30 @@ class AccountsTest extends ConsoleTest {
         assertThat(withToken("/", token).statusCode()).isEqualTo(303);
         assertThat(withToken("/metrics", token).statusCode()).isEqualTo(401);
         assertThat(withToken("/api/v1/namespaces", token + "x").statusCode()).isEqualTo(401);
-        assertThat(fixture.audit.told())
-                .contains("acts: admin from 127.0.0.1: create-api-token job: viewer of alpha for 30 days")
+        assertThat(fixture.audit.entries())
+                .contains("action: admin from 127.0.0.1: create-api-token job: viewer of alpha for 30 days")
                 .last()
                 .isEqualTo("sign-in refused:  from 127.0.0.1: UNKNOWN_TOKEN");
 
         restart();
         assertThat(withToken("/api/v1/namespaces", token).statusCode()).isEqualTo(200);
-        fixture.pass(Duration.ofDays(30));
+        fixture.advanceTime(Duration.ofDays(30));
         assertThat(withToken("/api/v1/namespaces", token).statusCode()).isEqualTo(401);
 
-        String second = fixture.token("second", "viewer");
-        try (Browser.Stream stream = fixture.stranger().events("/api/v1/events", "Authorization", "Bearer " + second)) {
+        String second = fixture.createToken("second", "viewer");
+        try (Browser.Stream stream =
+                fixture.newBrowser().events("/api/v1/events", "Authorization", "Bearer " + second)) {
             await().until(() -> stream.lines().contains("event: hello"));
             assertThat(post(fixture.signedIn(), "/tokens/second/remove", Map.of())
                             .statusCode())
                     .isEqualTo(303);
-            await().until(stream::ended);
+            await().until(stream::isClosed);
         }
         assertThat(withToken("/api/v1/namespaces", second).statusCode()).isEqualTo(401);
-        assertThat(fixture.audit.told()).contains("acts: admin from 127.0.0.1: remove-api-token second");
+        assertThat(fixture.audit.entries()).contains("action: admin from 127.0.0.1: remove-api-token second");
     }
 
     private HttpResponse<String> withToken(String path, String token) {
-        return fixture.stranger().get(path, "Authorization", "Bearer " + token);
+        return fixture.newBrowser().get(path, "Authorization", "Bearer " + token);
     }
 }

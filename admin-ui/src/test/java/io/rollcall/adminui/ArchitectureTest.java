@@ -12,17 +12,23 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 
-/** The arrows between the console's packages, and what the console never sees of the gateway. */
+/** Checks the dependencies between the console's packages, and that the console does not use gateway internals. */
 @AnalyzeClasses(packages = "io.rollcall.adminui", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-    /** By their bytecode: of a constant (a static final text or number) the compiler leaves no trace. */
+    /**
+     * ArchUnit analyzes bytecode, so this rule misses dependencies on compile-time constants, which the compiler
+     * inlines.
+     */
     @ArchTest
     static final ArchRule packages_haveNoCycles =
             slices().matching("io.rollcall.adminui.(*)..").should().beFreeOfCycles();
 
-    /** What it shows it has from its port, {@link ConsoleBackend}: no keys, no tokens, no registry. */
+    /**
+     * The console gets all its data through {@link ConsoleBackend}, and has no direct access to the gateway's keys,
+     * tokens or node registry.
+     */
     @ArchTest
-    static final ArchRule nobody_seesTheGateway = noClasses()
+    static final ArchRule console_doesNotDependOnGatewayInternals = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -34,14 +40,17 @@ class ArchitectureTest {
                     "com.google.protobuf..");
 
     @ArchTest
-    static final ArchRule onlyOidc_seesTokens = noClasses()
+    static final ArchRule onlyOidc_dependsOnNimbus = noClasses()
             .that()
             .resideOutsideOfPackage("..oidc..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.nimbusds..");
 
-    /** A page that kept the whole gateway could show a viewer more than they may see; {@code Viewer} has their part. */
+    /**
+     * A page that kept the unrestricted {@link ConsoleBackend} in a field could show one tenant's data to another.
+     * Pages must instead use {@code Viewer.backend()}, which is restricted to the user who sent the request.
+     */
     @ArchTest
     static final ArchRule pages_readTheGatewayPerViewer = noClasses()
             .that()
@@ -57,9 +66,9 @@ class ArchitectureTest {
                 }
             });
 
-    /** Whoever asks whether the gateway is alive counts as a stranger, and has no session. */
+    /** Health probes are anonymous, so their code must not use sessions or mark a connection as authenticated. */
     @ArchTest
-    static final ArchRule probes_trustNobody = noClasses()
+    static final ArchRule probes_doNotAuthenticateClients = noClasses()
             .that()
             .resideInAPackage("..health..")
             .should()

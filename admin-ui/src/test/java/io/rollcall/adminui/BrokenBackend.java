@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A gateway that cannot say anything about one namespace. */
+/**
+ * A backend that simulates internal errors. Looking up a namespace throws, and so does accessing the overview, reports,
+ * actions or admission settings.
+ */
 final class BrokenBackend implements ConsoleBackend {
     @Override
     public GatewayView gateway() {
@@ -21,32 +24,32 @@ final class BrokenBackend implements ConsoleBackend {
 
     @Override
     public Optional<NamespaceSummary> summary(String name) {
-        throw new IllegalStateException("broken on purpose");
+        throw new IllegalStateException("simulated failure");
     }
 
     @Override
     public Optional<NamespaceDetail> namespace(String name) {
-        throw new IllegalStateException("broken on purpose");
+        throw new IllegalStateException("simulated failure");
     }
 
     @Override
     public OverviewBackend overview() {
-        throw new IllegalStateException("broken on purpose");
+        throw new IllegalStateException("simulated failure");
     }
 
     @Override
     public ConsoleReports reports() {
-        throw new IllegalStateException("broken on purpose");
+        throw new IllegalStateException("simulated failure");
     }
 
     @Override
     public ConsoleActions actions() {
-        throw new IllegalStateException("broken on purpose");
+        throw new IllegalStateException("simulated failure");
     }
 
     @Override
     public ConsoleAdmission admission() {
-        throw new IllegalStateException("broken on purpose");
+        throw new IllegalStateException("simulated failure");
     }
 
     @Override

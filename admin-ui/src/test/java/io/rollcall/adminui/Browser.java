@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 
-/** As much of a browser as these tests need: one cookie, forms, Fetch Metadata, and no redirects on its own. */
+/**
+ * A minimal browser for tests. It keeps the session cookie, sends the {@code Sec-Fetch-Site} header with forms as real
+ * browsers do, and does not follow redirects.
+ */
 final class Browser {
 
     private static final Pattern CSRF = Pattern.compile("name=\"csrf\" value=\"([^\"]+)\"");
@@ -45,13 +48,13 @@ final class Browser {
         return send(request(path, headers).GET());
     }
 
-    /** As {@link #get}, with an answer that is compressed on its way. */
-    String unzipped(String path, String... headers) throws IOException {
+    /** Same as {@link #get}, but requests a gzip response and returns the decompressed body. */
+    String getGzipped(String path, String... headers) throws IOException {
         try {
-            HttpResponse<InputStream> answer = http.send(
+            HttpResponse<InputStream> response = http.send(
                     request(path, headers).header("Accept-Encoding", "gzip").build(),
                     HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = new GZIPInputStream(answer.body())) {
+            try (InputStream body = new GZIPInputStream(response.body())) {
                 return new String(body.readAllBytes(), StandardCharsets.UTF_8);
             }
         } catch (InterruptedException e) {
@@ -60,7 +63,9 @@ final class Browser {
         }
     }
 
-    /** As a browser sends a form of the console's own page. */
+    /**
+     * Submits a form with {@code Sec-Fetch-Site: same-origin}, as a browser does when the form is on a console page.
+     */
     HttpResponse<String> post(String path, Map<String, String> form) {
         return post(path, form, "Sec-Fetch-Site", "same-origin");
     }
@@ -83,13 +88,13 @@ final class Browser {
         return post("/signin", Map.of("user", user, "password", password, "next", "/"));
     }
 
-    /** In place of a one-time password. */
+    /** Submits the form that replaces the signed-in user's one-time password with the given password. */
     HttpResponse<String> choosePassword(String password) {
         String csrf = csrf("/password");
         return post("/password", Map.of("csrf", csrf, "new_password", password, "new_password_again", password));
     }
 
-    /** The token of the forms on the page that is open. */
+    /** Returns the session's CSRF token, taken from a form on the account page. */
     String csrf() {
         return csrf("/account");
     }
@@ -97,17 +102,17 @@ final class Browser {
     private String csrf(String page) {
         Matcher token = CSRF.matcher(get(page).body());
         if (!token.find()) {
-            throw new AssertionError("no form with a token on " + page);
+            throw new AssertionError("no form with a CSRF token on " + page);
         }
         return token.group(1);
     }
 
-    /** Opens a stream and gathers its lines. */
+    /** Opens an event stream and collects its lines in the background. */
     Stream events(String path) {
         return events(path, "Accept", "text/event-stream");
     }
 
-    /** As {@link #events(String)}; also gathers the lines of an answer that ends. */
+    /** Same as {@link #events(String)}, but with custom headers. Also works for ordinary, finite responses. */
     Stream events(String path, String... headers) {
         try {
             HttpResponse<InputStream> response =
@@ -121,7 +126,7 @@ final class Browser {
         }
     }
 
-    /** Opens a stream and leaves it at that. */
+    /** Opens an event stream and never reads from it, to simulate a stalled browser. */
     void openAndNeverRead(String path) {
         http.sendAsync(request(path).GET().build(), HttpResponse.BodyHandlers.ofInputStream());
     }
@@ -138,9 +143,9 @@ final class Browser {
     private HttpResponse<String> send(HttpRequest.Builder request) {
         try {
             HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            response.headers().allValues("Set-Cookie").forEach(set -> {
-                if (set.startsWith("__Host-rollcall=")) {
-                    cookie = set.substring("__Host-rollcall=".length(), set.indexOf(';'));
+            response.headers().allValues("Set-Cookie").forEach(header -> {
+                if (header.startsWith("__Host-rollcall=")) {
+                    cookie = header.substring("__Host-rollcall=".length(), header.indexOf(';'));
                 }
             });
             return response;
@@ -152,13 +157,13 @@ final class Browser {
         }
     }
 
-    /** A stream of events being read by a thread of its own. */
+    /** An HTTP response whose body is collected line by line on a background thread. */
     static final class Stream implements AutoCloseable {
 
         private final HttpResponse<InputStream> response;
         private final Queue<String> lines = new ConcurrentLinkedQueue<>();
         private final Thread reader = new Thread(this::read, "events");
-        private volatile boolean ended;
+        private volatile boolean closed;
 
         Stream(HttpResponse<InputStream> response) {
             this.response = response;
@@ -178,12 +183,12 @@ final class Browser {
             return List.copyOf(lines);
         }
 
-        boolean ended() {
-            return ended;
+        boolean isClosed() {
+            return closed;
         }
 
-        /** Everything, of an answer that ends. */
-        String whole() throws InterruptedException {
+        /** Waits until the response is complete and returns its whole body. */
+        String awaitBody() throws InterruptedException {
             reader.join();
             return String.join("\n", lines);
         }
@@ -195,7 +200,7 @@ final class Browser {
             } catch (IOException | java.io.UncheckedIOException e) {
                 lines.add("broken: " + e.getMessage());
             } finally {
-                ended = true;
+                closed = true;
             }
         }
 

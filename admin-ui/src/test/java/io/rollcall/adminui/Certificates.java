@@ -18,20 +18,27 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A self-signed certificate for localhost, made by the JDK's keytool.
+ * A self-signed certificate for localhost, generated with the JDK's keytool.
  *
- * @param tls for both sides: shows this certificate, and trusts no other
- * @param anonymous trusts it, too, and shows none
+ * @param tls a TLS context, for either a client or a server, that presents this certificate and trusts only this
+ *     certificate
+ * @param anonymous a TLS context for a client that trusts this certificate but has no client certificate
  */
 record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) {
 
     private static final String PASSWORD = "changeit";
 
-    /** Keys by algorithm. Running keytool and decrypting its key store take longer than most tests. */
+    /** Caches keys by algorithm, because running keytool and decrypting its key store take longer than most tests. */
     private static final Map<String, PrivateKeyEntry> KEYS = new HashMap<>();
 
-    /** @param algorithm EC or RSA; each test of this JVM gets the same certificate for it */
-    static synchronized Certificates in(Path directory, String algorithm) throws IOException, GeneralSecurityException {
+    /**
+     * Writes a certificate and its private key to PEM files in the directory. All tests in this JVM share one
+     * certificate per algorithm.
+     *
+     * @param algorithm the key algorithm, EC or RSA
+     */
+    static synchronized Certificates writeTo(Path directory, String algorithm)
+            throws IOException, GeneralSecurityException {
         if (!KEYS.containsKey(algorithm)) {
             Path store = directory.resolve(algorithm + ".p12");
             generate(store, algorithm);
@@ -68,7 +75,8 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
 
     private static Certificates write(Path directory, PrivateKeyEntry entry, String algorithm)
             throws IOException, GeneralSecurityException {
-        KeyStore keys = KeyStore.getInstance("JKS"); // PKCS12 would derive a key in 10,000 rounds for each use.
+        // Use JKS, because PKCS12 runs 10,000 rounds of key derivation each time the key is stored or read.
+        KeyStore keys = KeyStore.getInstance("JKS");
         keys.load(null, null);
         keys.setEntry("console", entry, protection());
         Path chain = pem(
@@ -85,18 +93,18 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
         trusted.setCertificateEntry("console", keys.getCertificate("console"));
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
-        KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
-        own.init(keys, PASSWORD.toCharArray());
+        KeyManagerFactory keyManagers = KeyManagerFactory.getInstance("PKIX");
+        keyManagers.init(keys, PASSWORD.toCharArray());
         SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(own.getKeyManagers(), trust.getTrustManagers(), null);
+        tls.init(keyManagers.getKeyManagers(), trust.getTrustManagers(), null);
         SSLContext anonymous = SSLContext.getInstance("TLS");
         anonymous.init(null, trust.getTrustManagers(), null);
         return new Certificates(chain, key, tls, anonymous);
     }
 
-    private static Path pem(Path file, String what, byte[] der) throws IOException {
+    private static Path pem(Path file, String label, byte[] der) throws IOException {
         String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        return Files.writeString(file, "-----BEGIN " + what + "-----\n" + body + "\n-----END " + what + "-----\n");
+        return Files.writeString(file, "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n");
     }
 
     private static void keytool(List<String> arguments) throws IOException {
@@ -105,10 +113,10 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(arguments);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes());
+        String output = new String(process.getInputStream().readAllBytes());
         try {
             if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException("keytool failed: " + said);
+                throw new IOException("keytool failed: " + output);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

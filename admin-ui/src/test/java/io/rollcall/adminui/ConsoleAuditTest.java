@@ -6,10 +6,10 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the console tells for the record, and that it does nothing that cannot be put on record. */
+/** Tests what the console writes to the audit log, and that it refuses actions that cannot be audited. */
 class ConsoleAuditTest extends ConsoleTest {
     private static final String ADDRESS = "127.0.0.1";
-    private static final String FRESH = "a fresh password";
+    private static final String NEW_PASSWORD = "a fresh password";
 
     private HttpResponse<String> changePassword(Browser browser, String password) {
         return browser.post(
@@ -20,66 +20,66 @@ class ConsoleAuditTest extends ConsoleTest {
                         "password",
                         password,
                         "new_password",
-                        FRESH,
+                        NEW_PASSWORD,
                         "new_password_again",
-                        FRESH));
+                        NEW_PASSWORD));
     }
 
     @Test
-    void signIns_areTold_withoutWhatAStrangerTyped() throws Exception {
-        fixture.stranger().post("/signin", Map.of("user", "my-secret-by-mistake", "password", "x"));
-        fixture.stranger().signIn("no-such-password");
+    void signIns_areAudited_withoutUnknownUserNames() throws Exception {
+        fixture.newBrowser().post("/signin", Map.of("user", "my-secret-by-mistake", "password", "x"));
+        fixture.newBrowser().signIn("no-such-password");
         Browser browser = fixture.signedIn();
         browser.post("/signout", Map.of("csrf", browser.csrf()));
-        assertThat(fixture.audit.told())
+        assertThat(fixture.audit.entries())
                 .containsExactly(
                         "sign-in refused:  from " + ADDRESS + ": WRONG_PASSWORD",
                         "sign-in refused: admin from " + ADDRESS + ": WRONG_PASSWORD",
                         "signed in: admin from " + ADDRESS,
                         "signed out: admin from " + ADDRESS);
         for (int guess = 0; guess < 6; guess++) {
-            fixture.stranger().signIn("guess-" + guess);
+            fixture.newBrowser().signIn("guess-" + guess);
         }
-        assertThat(fixture.audit.told())
+        assertThat(fixture.audit.entries())
                 .last()
                 .isEqualTo("sign-in refused: admin from " + ADDRESS + ": TOO_MANY_ATTEMPTS");
     }
 
     @Test
-    void foreignRequests_areTold() throws Exception {
+    void crossSiteAndWrongCsrfRequests_areAudited() throws Exception {
         Browser browser = fixture.signedIn();
         Map<String, String> form = Map.of("csrf", browser.csrf());
         browser.post("/signout", form, "Sec-Fetch-Site", "cross-site");
         browser.post("/signout", Map.of("csrf", "x"));
-        assertThat(fixture.audit.told())
+        assertThat(fixture.audit.entries())
                 .endsWith(
-                        "action refused:  from " + ADDRESS + ": POST /signout: FOREIGN_ORIGIN",
-                        "action refused: admin from " + ADDRESS + ": POST /signout: FOREIGN_SESSION");
+                        "action refused:  from " + ADDRESS + ": POST /signout: CROSS_ORIGIN",
+                        "action refused: admin from " + ADDRESS + ": POST /signout: CSRF_TOKEN_MISMATCH");
     }
 
     @Test
-    void anAction_isTold_beforeItIsDone() throws Exception {
+    void action_isAudited_beforeItRuns() throws Exception {
         Browser browser = fixture.signedIn();
         assertThat(changePassword(browser, "a wrong password").statusCode()).isEqualTo(422);
         assertThat(changePassword(browser, fixture.password()).statusCode()).isEqualTo(303);
-        assertThat(fixture.audit.told())
+        assertThat(fixture.audit.entries())
                 .endsWith(
                         "action refused: admin from " + ADDRESS + ": change-password: WRONG_PASSWORD",
-                        "acts: admin from " + ADDRESS + ": change-password");
-        assertThat(fixture.stranger().signIn(FRESH).statusCode()).isEqualTo(303);
+                        "action: admin from " + ADDRESS + ": change-password");
+        assertThat(fixture.newBrowser().signIn(NEW_PASSWORD).statusCode()).isEqualTo(303);
     }
 
     @Test
-    void anActionThatCannotBePutOnRecord_isNotDone_andReadingGoesOn() throws Exception {
+    void actionThatCannotBeAudited_isRefused_butReadsStillWork() throws Exception {
         Browser browser = fixture.signedIn();
-        fixture.audit.fail(true);
-        HttpResponse<String> answer = changePassword(browser, fixture.password());
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).contains("Nothing was changed").doesNotContain("no room");
+        fixture.audit.setFailing(true);
+        HttpResponse<String> response = changePassword(browser, fixture.password());
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("Nothing was changed").doesNotContain("disk full");
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
-        assertThat(fixture.stranger().signIn(FRESH).statusCode()).isEqualTo(401);
-        assertThat(fixture.stranger().signIn(fixture.password()).statusCode()).isEqualTo(303);
-        fixture.audit.fail(false);
+        assertThat(fixture.newBrowser().signIn(NEW_PASSWORD).statusCode()).isEqualTo(401);
+        assertThat(fixture.newBrowser().signIn(fixture.password()).statusCode()).isEqualTo(303);
+        fixture.audit.setFailing(false);
         assertThat(changePassword(browser, fixture.password()).statusCode()).isEqualTo(303);
     }
 }

@@ -24,40 +24,43 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A console over a {@link FakeBackend}, with clocks that a test moves. */
+/** Runs the admin console against a {@link FakeBackend}, with clocks that the test can advance. */
 public final class ConsoleFixture implements AutoCloseable {
     private static final String PASSWORD = "the password of admin";
     private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
 
     public final FakeBackend backend = new FakeBackend();
-    final RememberingAudit audit = new RememberingAudit();
+    final RecordingAudit audit = new RecordingAudit();
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
-    private final RememberingStore store;
+    private final FakeConsoleStore store;
     final Certificates certificates;
     final Path data;
     public final AdminConsole console;
 
-    /** A console whose administrator has chosen a password. */
+    /** Starts a console whose administrator has already chosen a password. */
     public ConsoleFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
-        this(withAdministrator(directory), timings, new RememberingStore(), new TestClock());
+        this(withAdministrator(directory), timings, new FakeConsoleStore(), new TestClock());
     }
 
-    /** A console over these files and records; without any, it begins with a one-time password. */
-    ConsoleFixture(Path directory, LiveTimings timings, RememberingStore store, TestClock clock)
+    /**
+     * Starts a console with the given directory and store. If both are empty, the console creates the first
+     * administrator with a one-time password.
+     */
+    ConsoleFixture(Path directory, LiveTimings timings, FakeConsoleStore store, TestClock clock)
             throws IOException, GeneralSecurityException {
         this(directory, timings, store, clock, Optional.empty());
     }
 
     ConsoleFixture(
-            Path directory, LiveTimings timings, RememberingStore store, TestClock clock, Optional<OidcSettings> issuer)
+            Path directory, LiveTimings timings, FakeConsoleStore store, TestClock clock, Optional<OidcSettings> oidc)
             throws IOException, GeneralSecurityException {
         this.clock = clock;
         this.store = store;
-        certificates = Certificates.in(directory, "EC");
+        certificates = Certificates.writeTo(directory, "EC");
         data = directory.resolve("data");
         console = AdminConsole.start(
-                new Settings("localhost", 0, certificates.chain(), certificates.key(), data, issuer, true),
+                new Settings("localhost", 0, certificates.chain(), certificates.key(), data, oidc, true),
                 store,
                 backend,
                 audit,
@@ -66,14 +69,21 @@ public final class ConsoleFixture implements AutoCloseable {
                 clock);
     }
 
-    /** Starts a console that also accepts the users of this issuer, with roles as in {@code --oidc-roles}. */
-    public static ConsoleFixture withIssuer(Path directory, SmallIssuer issuer, String roles)
+    /**
+     * Starts a console that also allows sign-in through the given OIDC provider. {@code roles} maps the provider's
+     * groups to console roles, in the format of {@code --oidc-roles}.
+     */
+    public static ConsoleFixture withOidcProvider(Path directory, FakeOidcProvider oidc, String roles)
             throws IOException, GeneralSecurityException {
-        Optional<OidcSettings> settings = Optional.of(issuer.settings(ServerTrust.OF_THE_JVM, roles));
-        return new ConsoleFixture(directory, quiet(200), new RememberingStore(), new TestClock(), settings);
+        Optional<OidcSettings> settings = Optional.of(oidc.settings(ServerTrust.JVM_DEFAULT, roles));
+        return new ConsoleFixture(
+                directory, changesOnlyTimings(200), new FakeConsoleStore(), new TestClock(), settings);
     }
 
-    /** Leaves the administrator there as an earlier build kept it. */
+    /**
+     * Writes an administrator account to the legacy file {@code console-admin.json}. The console imports that file at
+     * startup, so the test can sign in with a known password.
+     */
     static Path withAdministrator(Path directory) throws IOException {
         Files.writeString(
                 Files.createDirectories(directory.resolve("data")).resolve("console-admin.json"),
@@ -81,33 +91,40 @@ public final class ConsoleFixture implements AutoCloseable {
         return directory;
     }
 
-    static LiveTimings quick() {
+    static LiveTimings fastTimings() {
         return new LiveTimings(
                 200, Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(200), Duration.ofMillis(100));
     }
 
-    /** Nothing by itself: only changes are signalled. */
-    public static LiveTimings quiet(int streams) {
-        return new LiveTimings(streams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
+    /**
+     * Returns timing settings under which a server-sent event stream receives events only when data changes. Periodic
+     * refresh events and pings are sent only once an hour, so they never occur during a test.
+     */
+    public static LiveTimings changesOnlyTimings(int maxStreams) {
+        return new LiveTimings(
+                maxStreams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
     }
 
-    public void pass(Duration time) {
+    public void advanceTime(Duration time) {
         ticker.advance(time);
         clock.advance(time);
     }
 
-    /** The administrator's: the one-time password as long as there is one. */
+    /**
+     * Returns the administrator's password. This is the generated one-time password if the file
+     * {@code console-admin-password} exists, and the fixture's fixed password otherwise.
+     */
     public String password() throws IOException {
-        Path oneTime = data.resolve("console-admin-password");
-        return Files.exists(oneTime) ? Files.readString(oneTime).strip() : PASSWORD;
+        Path passwordFile = data.resolve("console-admin-password");
+        return Files.exists(passwordFile) ? Files.readString(passwordFile).strip() : PASSWORD;
     }
 
-    Browser stranger() {
+    Browser newBrowser() {
         return new Browser(certificates, console.port());
     }
 
     Browser signedIn() throws IOException {
-        Browser browser = stranger();
+        Browser browser = newBrowser();
         expect(303, browser.signIn(password()));
         return browser;
     }
@@ -118,9 +135,10 @@ public final class ConsoleFixture implements AutoCloseable {
     }
 
     /**
-     * Stores an account whose password is "the password of USER", and signs in with it.
+     * Creates an account whose password is "the password of " followed by the user name, and returns a browser that is
+     * signed in to the account.
      *
-     * @param namespaces none: all
+     * @param namespaces the namespaces in which the role applies; pass none to grant the role in all namespaces
      */
     Browser signedIn(String user, String role, String... namespaces) throws IOException {
         String password = "the password of " + user;
@@ -128,13 +146,16 @@ public final class ConsoleFixture implements AutoCloseable {
         Access access = namespaces.length == 0 ? Access.everywhere(granted) : Access.in(List.of(namespaces), granted);
         new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
                 .put(user, new Account(user, access, cheapHash(password), "1"));
-        store.report();
-        Browser browser = stranger();
+        store.notifyListeners();
+        Browser browser = newBrowser();
         expect(303, browser.signInAs(user, password));
         return browser;
     }
 
-    /** The console checks a stored hash with that hash's parameters, so these passwords cost almost no CPU. */
+    /**
+     * Hashes a password with minimal Argon2 cost parameters to keep tests fast. The console reads the parameters from
+     * the hash, so verifying the password is equally cheap.
+     */
     private static String cheapHash(String password) {
         return Password.hash(password)
                 .addRandomSalt(16)
@@ -142,12 +163,12 @@ public final class ConsoleFixture implements AutoCloseable {
                 .getResult();
     }
 
-    /** An API token that the administrator has made. */
-    String token(String name, String role, String... namespaces) throws IOException {
+    /** Creates an API token as the administrator, and returns its secret. */
+    String createToken(String name, String role, String... namespaces) throws IOException {
         return issue(signedIn(), "/tokens", Map.of("token", name, "days", "30"), role, namespaces);
     }
 
-    /** Sends a form that gives access, and returns the secret on the page that follows. */
+    /** Submits a form that creates an account or API token, and returns the secret shown on the resulting page. */
     static String issue(Browser manager, String path, Map<String, String> form, String role, String... namespaces) {
         Map<String, String> fields = new java.util.HashMap<>(form);
         fields.put("csrf", manager.csrf());
@@ -155,7 +176,10 @@ public final class ConsoleFixture implements AutoCloseable {
         return secret(expect(200, manager.post(path, fields)));
     }
 
-    /** The fields of a form that give this access. */
+    /**
+     * Returns the form fields that grant {@code role} in the given namespaces, or in all namespaces if none are given.
+     * The account form and the API token form share these fields.
+     */
     static Map<String, String> access(String role, String... namespaces) {
         return Map.of(
                 "role",
@@ -174,11 +198,12 @@ public final class ConsoleFixture implements AutoCloseable {
         return secret.group(1);
     }
 
-    private static HttpResponse<String> expect(int status, HttpResponse<String> answer) {
-        if (answer.statusCode() != status) {
-            throw new AssertionError(answer.request().uri() + " answered " + answer.statusCode() + " " + answer.body());
+    private static HttpResponse<String> expect(int status, HttpResponse<String> response) {
+        if (response.statusCode() != status) {
+            throw new AssertionError(
+                    response.request().uri() + " returned " + response.statusCode() + " " + response.body());
         }
-        return answer;
+        return response;
     }
 
     @Override

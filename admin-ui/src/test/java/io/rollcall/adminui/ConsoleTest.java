@@ -7,12 +7,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test of a class a console of its own, of which nothing is signalled but changes. */
+/**
+ * A base class that starts a new console for each test. Periodic refresh events and pings are disabled, so event
+ * streams receive events only when a test changes something.
+ */
 abstract class ConsoleTest {
     @TempDir
     Path directory;
 
-    final RememberingStore store = new RememberingStore();
+    final FakeConsoleStore store = new FakeConsoleStore();
     private final TestClock clock = new TestClock();
 
     ConsoleFixture fixture;
@@ -23,13 +26,16 @@ abstract class ConsoleTest {
         open();
     }
 
-    /** Before the first start: the administrator has chosen a password. */
+    /**
+     * Prepares the directory before the console first starts. By default, creates an administrator who has already
+     * replaced the one-time password.
+     */
     void prepare(Path directory) throws IOException {
         ConsoleFixture.withAdministrator(directory);
     }
 
     private void open() throws IOException, GeneralSecurityException {
-        fixture = new ConsoleFixture(directory, ConsoleFixture.quiet(200), store, clock);
+        fixture = new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200), store, clock);
     }
 
     @AfterEach
@@ -37,7 +43,7 @@ abstract class ConsoleTest {
         fixture.close();
     }
 
-    /** Starts it again over the same files and records. */
+    /** Restarts the console with the same files and store. */
     void restart() throws IOException, GeneralSecurityException {
         stop();
         open();

@@ -3,7 +3,10 @@ package io.rollcall.adminui;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Removes the nodes of a {@link FakeBackend}, and remembers resets. */
+/**
+ * A fake {@link ConsoleActions}. Removing a node removes it from the {@link FakeBackend}. Requests to reset a
+ * namespace's bootstrap state are only recorded in a list.
+ */
 final class FakeActions implements ConsoleActions {
     final List<String> resets = new CopyOnWriteArrayList<>();
     private final FakeBackend backend;
@@ -13,18 +16,18 @@ final class FakeActions implements ConsoleActions {
     }
 
     @Override
-    public void removeNode(Actor by, String namespace, int node) {
-        backend.change(
-                namespace,
-                nodes -> nodes.stream().filter(one -> one.id() != node).toList());
+    public void removeNode(Actor actor, String namespace, int node) {
+        backend.change(namespace, nodes -> nodes.stream()
+                .filter(candidate -> candidate.id() != node)
+                .toList());
     }
 
     @Override
-    public void resetBootstrap(Actor by, String namespace, long epoch, boolean force, String because)
+    public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
             throws ActionRefusedException {
         if (!force) {
-            throw new ActionRefusedException("Nothing was changed: members are live.");
+            throw new ActionRefusedException("Nothing was changed: nodes are still running.");
         }
-        resets.add(namespace + " " + epoch + ": " + because);
+        resets.add(namespace + " " + epoch + ": " + reason);
     }
 }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Remembers what was decided; of quotas it takes numbers alone. */
+/**
+ * A fake {@link ConsoleAdmission} that keeps the blocked certificates and the changed quotas in memory. Accepts only
+ * numeric quota values.
+ */
 public final class FakeAdmission implements ConsoleAdmission {
     final List<CertificateBlock> blocks = new CopyOnWriteArrayList<>();
     final List<QuotaChange> changes = new CopyOnWriteArrayList<>();
@@ -18,8 +21,8 @@ public final class FakeAdmission implements ConsoleAdmission {
     }
 
     @Override
-    public void block(Actor by, MemberCertificate certificate, String because) {
-        blocks.add(new CertificateBlock(certificate, by.user(), Instant.now(), because));
+    public void block(Actor actor, MemberCertificate certificate, String reason) {
+        blocks.add(new CertificateBlock(certificate, actor.user(), Instant.now(), reason));
     }
 
     @Override
@@ -28,26 +31,28 @@ public final class FakeAdmission implements ConsoleAdmission {
     }
 
     @Override
-    public void changeQuota(Actor by, String namespace, String quota, String value, String because)
+    public void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
             throws ActionRefusedException {
         if (!value.matches("\\d+")) {
             throw new ActionRefusedException(
                     "Nothing was changed: " + quota + ": '" + value + "' (expected a number).");
         }
         restoreQuota(namespace, quota);
-        changes.add(new QuotaChange(namespace, quota, value, by.user(), Instant.now(), because));
+        changes.add(new QuotaChange(namespace, quota, value, actor.user(), Instant.now(), reason));
     }
 
     @Override
     public void restoreQuota(String namespace, String quota) {
-        changes.removeIf(change -> isOf(change, namespace, quota));
+        changes.removeIf(change -> matches(change, namespace, quota));
     }
 
     Optional<QuotaChange> change(String namespace, String quota) {
-        return changes.stream().filter(change -> isOf(change, namespace, quota)).findFirst();
+        return changes.stream()
+                .filter(change -> matches(change, namespace, quota))
+                .findFirst();
     }
 
-    private static boolean isOf(QuotaChange change, String namespace, String quota) {
+    private static boolean matches(QuotaChange change, String namespace, String quota) {
         return change.namespace().equals(namespace) && change.quota().equals(quota);
     }
 }

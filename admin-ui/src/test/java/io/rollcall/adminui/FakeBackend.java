@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** A gateway that obeys its test: nothing happens in it unless told, and it tells its listeners at once. */
+/** An in-memory backend that changes only when a test changes it, and notifies its listeners synchronously. */
 public final class FakeBackend implements ConsoleBackend {
 
     private final TreeMap<String, NamespaceDetail> namespaces = new TreeMap<>();
@@ -23,15 +23,18 @@ public final class FakeBackend implements ConsoleBackend {
     private final FakeReports reports =
             new FakeReports(name -> namespace(name).map(NamespaceDetail::nodes).orElse(List.of()), admission);
     private final FakeActions actions = new FakeActions(this);
-    /** How often somebody asked for all namespaces, one without its nodes, and one with them. */
-    final AtomicInteger lists = new AtomicInteger();
+    /**
+     * The number of calls to {@link #namespaces}. The next two fields count calls to {@link #summary} and
+     * {@link #namespace}.
+     */
+    final AtomicInteger listCalls = new AtomicInteger();
 
-    final AtomicInteger summaries = new AtomicInteger();
-    final AtomicInteger details = new AtomicInteger();
-    /** How many of the next calls of {@link #summary} fail. */
-    final AtomicInteger failures = new AtomicInteger();
+    final AtomicInteger summaryCalls = new AtomicInteger();
+    final AtomicInteger detailCalls = new AtomicInteger();
+    /** The number of upcoming calls to {@link #summary} that will fail. */
+    final AtomicInteger summaryFailures = new AtomicInteger();
 
-    private volatile List<Attention> attention = List.of();
+    private volatile List<Issue> attention = List.of();
     private final FakeOverview overview = new FakeOverview(this);
     volatile boolean isLive = true;
     volatile boolean isReady = true;
@@ -50,22 +53,22 @@ public final class FakeBackend implements ConsoleBackend {
 
     @Override
     public synchronized List<NamespaceSummary> namespaces() {
-        lists.incrementAndGet();
+        listCalls.incrementAndGet();
         return namespaces.values().stream().map(NamespaceDetail::summary).toList();
     }
 
     @Override
     public Optional<NamespaceSummary> summary(String name) {
-        summaries.incrementAndGet();
-        if (failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-            throw new IllegalStateException("broken on purpose");
+        summaryCalls.incrementAndGet();
+        if (summaryFailures.getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
+            throw new IllegalStateException("simulated failure");
         }
         return namespace(name).map(NamespaceDetail::summary);
     }
 
     @Override
     public synchronized Optional<NamespaceDetail> namespace(String name) {
-        details.incrementAndGet();
+        detailCalls.incrementAndGet();
         return Optional.ofNullable(namespaces.get(name));
     }
 
@@ -110,54 +113,57 @@ public final class FakeBackend implements ConsoleBackend {
         return () -> listeners.remove(listener);
     }
 
-    int listeners() {
+    int listenerCount() {
         return listeners.size();
     }
 
-    /** A namespace of these nodes, whose leader is the one that says it is. */
-    public void found(String name, long term, List<NodeView> nodes, Attention... attention) {
+    /**
+     * Creates or replaces a namespace. The first node in {@code nodes} that is marked as leader becomes the namespace's
+     * leader.
+     */
+    public void putNamespace(String name, long term, List<NodeView> nodes, Issue... attention) {
         put(name, 1, term, nodes, List.of(attention));
     }
 
     /**
-     * Makes changes without notifying the listeners. The console forwards notifications on a timer, so those of a
-     * test's setup could otherwise reach a stream that the test opens later.
+     * Applies changes without notifying the listeners. Use this for test setup: the console forwards notifications on a
+     * timer, so a notification caused by the setup could reach an event stream that the test opens afterwards.
      */
-    void unannounced(Runnable changes) {
+    void withoutNotifying(Runnable changes) {
         List<Consumer<String>> muted = List.copyOf(listeners);
         listeners.clear();
         changes.run();
         listeners.addAll(muted);
     }
 
-    /** Of the gateway as a whole. */
-    void needsAttention(Attention... about) {
-        attention = List.of(about);
+    /** Sets the issues that are reported for the gateway as a whole. */
+    void setGatewayIssues(Issue... issues) {
+        attention = List.of(issues);
         listeners.forEach(listener -> listener.accept(GATEWAY));
     }
 
     public void change(String name, UnaryOperator<List<NodeView>> change) {
         NamespaceDetail before = namespace(name).orElseThrow();
         NamespaceSummary summary = before.summary();
-        put(name, summary.revision() + 1, summary.term(), change.apply(before.nodes()), summary.attention());
+        put(name, summary.revision() + 1, summary.term(), change.apply(before.nodes()), summary.issues());
     }
 
     public void join(String name, NodeView node) {
         change(name, nodes -> {
-            List<NodeView> more = new ArrayList<>(nodes);
-            more.add(node);
-            return more;
+            List<NodeView> updated = new ArrayList<>(nodes);
+            updated.add(node);
+            return updated;
         });
     }
 
-    void forget(String name) {
+    void removeNamespace(String name) {
         synchronized (this) {
             namespaces.remove(name);
         }
         listeners.forEach(listener -> listener.accept(name));
     }
 
-    private void put(String name, long revision, long term, List<NodeView> nodes, List<Attention> attention) {
+    private void put(String name, long revision, long term, List<NodeView> nodes, List<Issue> attention) {
         Optional<LeaderView> leader = nodes.stream()
                 .filter(NodeView::leader)
                 .findFirst()
@@ -191,16 +197,20 @@ public final class FakeBackend implements ConsoleBackend {
     }
 
     public static NodeView leader(int id) {
-        return with(node(id), true, Optional.empty());
+        return copy(node(id), true, Optional.empty());
     }
 
-    /** A node that reported this leader four minutes ago. */
-    public static NodeView naming(NodeView node, int leader, long term, boolean isOnRecord, String refusal) {
-        LeaderClaim claim = new LeaderClaim(leader, term, Instant.now().minusSeconds(250), isOnRecord, refusal);
-        return with(node, node.leader(), Optional.of(claim));
+    /**
+     * Returns a copy of {@code node} that, about four minutes ago, reported {@code leader} to the gateway as the leader
+     * of its cluster.
+     */
+    public static NodeView withLeaderClaim(
+            NodeView node, int leader, long term, boolean matchesRegistry, String refusal) {
+        LeaderClaim claim = new LeaderClaim(leader, term, Instant.now().minusSeconds(250), matchesRegistry, refusal);
+        return copy(node, node.leader(), Optional.of(claim));
     }
 
-    private static NodeView with(NodeView node, boolean isLeader, Optional<LeaderClaim> claim) {
+    private static NodeView copy(NodeView node, boolean isLeader, Optional<LeaderClaim> claim) {
         return new NodeView(
                 node.id(),
                 node.host(),
@@ -212,12 +222,12 @@ public final class FakeBackend implements ConsoleBackend {
                 node.metadata(),
                 node.joinedAt(),
                 node.lastSeen(),
-                node.silence(),
+                node.heartbeatAge(),
                 node.revision(),
                 claim);
     }
 
-    public static NodeView node(int id, NodeState state, Duration silence, Map<String, String> metadata) {
+    public static NodeView node(int id, NodeState state, Duration heartbeatAge, Map<String, String> metadata) {
         return new NodeView(
                 id,
                 "10.0.0." + id,
@@ -228,8 +238,8 @@ public final class FakeBackend implements ConsoleBackend {
                 List.of("voter", "storage"),
                 metadata,
                 Instant.now().minusSeconds(4_000),
-                Instant.now().minus(silence),
-                silence,
+                Instant.now().minus(heartbeatAge),
+                heartbeatAge,
                 id,
                 Optional.empty());
     }

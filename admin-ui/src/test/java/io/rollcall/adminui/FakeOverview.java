@@ -15,33 +15,39 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
-/** An hour in which every node of a {@link FakeBackend} sent a heartbeat every five seconds, more or less. */
+/**
+ * A fake {@link OverviewBackend} that generates one hour of history for the nodes of a {@link FakeBackend}. In that
+ * history, each node sends a heartbeat about every five seconds.
+ */
 public final class FakeOverview implements OverviewBackend {
     private static final int SAMPLES = 360;
 
     private final FakeBackend backend;
     private final Map<String, List<LeaderSpan>> leaders = new ConcurrentHashMap<>();
-    volatile Duration certificateLeft = Duration.ofDays(61);
-    /** Fewer: the gateway started later. */
+    volatile Duration certificateExpiresIn = Duration.ofDays(61);
+    /** The number of samples to return. Lower it to simulate a gateway that started less than an hour ago. */
     public volatile int samples = SAMPLES;
 
     FakeOverview(FakeBackend backend) {
         this.backend = backend;
     }
 
-    /** Leaders one after the other, each as {@code node@term}, the oldest first; 0: none. They share the last hour. */
-    public void led(String namespace, String... nodesAtTerms) {
+    /**
+     * Sets the namespace's leader history. Each entry is a leader's node ID and its term, such as {@code 3@7}. Node ID
+     * 0 means that there was no leader. The entries are spread evenly over the last hour, oldest first.
+     */
+    public void setLeaderHistory(String namespace, String... nodesAtTerms) {
         Instant start = Instant.now().minus(Duration.ofMinutes(59));
         leaders.put(
                 namespace,
                 IntStream.range(0, nodesAtTerms.length)
                         .mapToObj(i -> {
-                            List<String> said = Arrays.asList(nodesAtTerms[i].split("@"));
-                            int node = Integer.parseInt(said.get(0));
+                            List<String> parts = Arrays.asList(nodesAtTerms[i].split("@"));
+                            int node = Integer.parseInt(parts.get(0));
                             return new LeaderSpan(
                                     start.plus(Duration.ofMinutes(59L * i / nodesAtTerms.length)),
                                     node == 0 ? OptionalInt.empty() : OptionalInt.of(node),
-                                    Long.parseLong(said.get(1)));
+                                    Long.parseLong(parts.get(1)));
                         })
                         .toList());
     }
@@ -63,13 +69,13 @@ public final class FakeOverview implements OverviewBackend {
     }
 
     private NamespaceHistory history(NamespaceSummary summary) {
-        List<LeaderSpan> sole = summary.leader()
+        List<LeaderSpan> currentLeader = summary.leader()
                 .map(leader -> new LeaderSpan(leader.since(), OptionalInt.of(leader.nodeId()), summary.term()))
                 .map(List::of)
                 .orElse(List.of());
         return new NamespaceHistory(
                 Instant.now(),
-                leaders.getOrDefault(summary.name(), sole),
+                leaders.getOrDefault(summary.name(), currentLeader),
                 samples(i -> summary.active() * (190 + i * 7 % 13 + i * 5 % 17) / 100),
                 samples(i -> summary.active() == 0 ? -1 : 4_100 + i * 37 % 80 * 10 + (i > 200 && i < 214 ? 7_500 : 0)),
                 samples(i -> summary.active()),
@@ -79,7 +85,10 @@ public final class FakeOverview implements OverviewBackend {
                 samples(i -> i == 210 ? 3 : 0));
     }
 
-    /** The newest ones of an hour. */
+    /**
+     * Generates the most recent {@link #samples} values of a one-hour time series. {@code value} computes each value
+     * from its index in the full series.
+     */
     private Samples samples(IntUnaryOperator value) {
         return Samples.of(IntStream.range(SAMPLES - samples, SAMPLES).map(value).toArray());
     }
@@ -95,7 +104,7 @@ public final class FakeOverview implements OverviewBackend {
     }
 
     @Override
-    public Instant certificateEnd() {
-        return Instant.now().plus(certificateLeft);
+    public Instant certificateExpiry() {
+        return Instant.now().plus(certificateExpiresIn);
     }
 }

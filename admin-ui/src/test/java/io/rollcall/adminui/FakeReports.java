@@ -12,12 +12,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** What a test says has happened, and invented credentials that are always the same. */
+/**
+ * A fake {@link ConsoleReports}. The event and credential reports return whatever the test has added. Most other
+ * reports return fixed sample data.
+ */
 public final class FakeReports implements ConsoleReports {
-    public final List<GatewayEvent> happened = new CopyOnWriteArrayList<>();
-    final List<RefusalCount> refused = new CopyOnWriteArrayList<>();
-    final List<CredentialLife> lives = new CopyOnWriteArrayList<>();
-    volatile MeshReport mesh = MeshReport.NOTHING;
+    public final List<GatewayEvent> recordedEvents = new CopyOnWriteArrayList<>();
+    final List<RefusalCount> refusalCounts = new CopyOnWriteArrayList<>();
+    final List<CertificateValidity> credentials = new CopyOnWriteArrayList<>();
+    volatile XdsReport xdsReport = XdsReport.EMPTY;
     volatile JoinReport joining = new JoinReport(Optional.empty(), Optional.empty(), Optional.empty());
     private final Function<String, List<NodeView>> nodes;
 
@@ -29,19 +32,19 @@ public final class FakeReports implements ConsoleReports {
     }
 
     @Override
-    public List<QuotaUse> quotas(String namespace) {
+    public List<QuotaReport> quotas(String namespace) {
         OptionalLong live = OptionalLong.of(nodes.apply(namespace).size());
         return List.of(
                 quota(namespace, "live nodes", "quota-nodes", live, 10, false),
                 quota(namespace, "metadata", "quota-metadata", OptionalLong.of(1_536), 1 << 20, true),
-                quota(namespace, "reads a second", "quota-reads", OptionalLong.empty(), 500, false));
+                quota(namespace, "reads per second", "quota-read-rate", OptionalLong.empty(), 500, false));
     }
 
-    private QuotaUse quota(
-            String namespace, String what, String setting, OptionalLong used, long configured, boolean isBytes) {
+    private QuotaReport quota(
+            String namespace, String label, String setting, OptionalLong used, long configured, boolean isBytes) {
         Optional<QuotaChange> change = admission.change(namespace, setting);
-        long most = change.map(QuotaChange::value).map(Long::valueOf).orElse(configured);
-        return new QuotaUse(what, setting, used, most, configured, isBytes, change);
+        long limit = change.map(QuotaChange::value).map(Long::valueOf).orElse(configured);
+        return new QuotaReport(label, setting, used, limit, configured, isBytes, change);
     }
 
     @Override
@@ -61,13 +64,13 @@ public final class FakeReports implements ConsoleReports {
                         node.state() == ConsoleBackend.NodeState.FAILED
                                 ? List.of()
                                 : List.of(connection(namespace, id)),
-                        new Heartbeats(now.minusSeconds(300), beats(now.minus(node.silence())))));
+                        new Heartbeats(now.minusSeconds(300), heartbeatTimes(now.minus(node.heartbeatAge())))));
     }
 
-    private static List<Instant> beats(Instant last) {
+    private static List<Instant> heartbeatTimes(Instant last) {
         List<Instant> times = new ArrayList<>();
-        for (int ago = 240; ago >= 0; ago -= 5) {
-            times.add(last.minusSeconds(ago));
+        for (int secondsAgo = 240; secondsAgo >= 0; secondsAgo -= 5) {
+            times.add(last.minusSeconds(secondsAgo));
         }
         return times;
     }
@@ -89,38 +92,38 @@ public final class FakeReports implements ConsoleReports {
     }
 
     @Override
-    public JoinReport joining(String namespace, int id) {
+    public JoinReport joinReport(String namespace, int id) {
         return joining;
     }
 
     @Override
     public EventPage events(EventQuery query) {
-        List<GatewayEvent> found = happened.stream()
+        List<GatewayEvent> found = recordedEvents.stream()
                 .filter(query::matches)
                 .sorted(Comparator.comparing(GatewayEvent::line).reversed())
                 .toList();
         return new EventPage(
-                found.subList(0, Math.min(found.size(), query.most())),
-                found.size() > query.most(),
-                happened.stream().map(GatewayEvent::time).min(Comparator.naturalOrder()));
+                found.subList(0, Math.min(found.size(), query.limit())),
+                found.size() > query.limit(),
+                recordedEvents.stream().map(GatewayEvent::time).min(Comparator.naturalOrder()));
     }
 
     @Override
-    public Optional<CheckedLines> checkedLines() {
-        return Optional.of(new CheckedLines(17_002, 18_204, "18204:" + "9f".repeat(32)));
+    public Optional<VerifiedLines> verifiedLines() {
+        return Optional.of(new VerifiedLines(17_002, 18_204, "18204:" + "9f".repeat(32)));
     }
 
     @Override
-    public List<CredentialLife> credentials() {
-        return lives;
+    public List<CertificateValidity> credentials() {
+        return credentials;
     }
 
     @Override
-    public SharedStore sharedStore() {
+    public GatewayClusterView gatewayCluster() {
         Instant now = Instant.now();
-        return new SharedStore(
+        return new GatewayClusterView(
                 List.of(
-                        new SharingGateway(
+                        new GatewayMemberView(
                                 "0c7f6d1e2a3b4c5d",
                                 "gateway-1.example:8090",
                                 "https://gateway-1.example:8443",
@@ -130,7 +133,7 @@ public final class FakeReports implements ConsoleReports {
                                 true,
                                 0,
                                 now.minusSeconds(2)),
-                        new SharingGateway(
+                        new GatewayMemberView(
                                 "91d0aa37b6e2f841",
                                 "gateway-2.example:8090",
                                 "https://gateway-2.example:8443",
@@ -141,16 +144,16 @@ public final class FakeReports implements ConsoleReports {
                                 3,
                                 now.minusSeconds(4))),
                 0,
-                "etcd 3.4.23 may end leases that are kept alive, after a member was paused");
+                "etcd 3.4.23 may revoke unexpired leases after an etcd member was paused");
     }
 
     @Override
-    public MeshReport mesh(String namespace) {
-        return mesh;
+    public XdsReport xds(String namespace) {
+        return xdsReport;
     }
 
     @Override
     public List<RefusalCount> refusals() {
-        return refused;
+        return refusalCounts;
     }
 }

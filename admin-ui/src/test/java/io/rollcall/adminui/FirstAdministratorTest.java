@@ -16,25 +16,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the first administrator gets in, with a password that is good for one thing only: to choose another. */
+/**
+ * Tests the one-time password that the console generates for its first administrator. Signing in with that password
+ * only allows the user to choose a new one.
+ */
 class FirstAdministratorTest extends ConsoleTest {
-    private static final String FRESH = "correct horse battery";
+    private static final String NEW_PASSWORD = "correct horse battery";
 
     @Override
     void prepare(Path directory) {
-        // Nobody has started a gateway here.
+        // Leave the data directory empty, so that the console behaves as it does on its very first start.
     }
 
-    private Path file() {
+    private Path passwordFile() {
         return fixture.data.resolve("console-admin-password");
     }
 
     @Test
-    void firstStart_writesAPasswordForItsOwnerAlone_once() throws Exception {
+    void firstStart_writesAnOwnerOnlyPasswordFile_thatSurvivesARestart() throws Exception {
         String password = fixture.password();
-        assertThat(fixture.console.passwordFile()).hasValue(file());
+        assertThat(fixture.console.passwordFile()).hasValue(passwordFile());
         assertThat(password).hasSize(24).doesNotContainAnyWhitespaces().doesNotContain("O", "0", "l", "1", "I");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(passwordFile())))
                 .isEqualTo("rw-------");
         assertThat(store.content()).doesNotContain(password);
 
@@ -44,13 +47,13 @@ class FirstAdministratorTest extends ConsoleTest {
     }
 
     @Test
-    void oneTimePassword_opensNothing_untilItIsChanged() throws Exception {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-        Browser browser = fixture.stranger();
-        HttpResponse<String> answer = browser.post(
+    void oneTimePassword_grantsNoAccess_untilItIsChanged() throws Exception {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+        Browser browser = fixture.newBrowser();
+        HttpResponse<String> response = browser.post(
                 "/signin", Map.of("user", "admin", "password", fixture.password(), "next", "/namespaces/alpha"));
-        assertThat(answer.headers().firstValue("Location"))
-                .hasValueSatisfying(to -> assertThat(to).endsWith("/password?next=%2Fnamespaces%2Falpha"));
+        assertThat(response.headers().firstValue("Location"))
+                .hasValueSatisfying(location -> assertThat(location).endsWith("/password?next=%2Fnamespaces%2Falpha"));
 
         for (String path : fixture.console.paths()) {
             if (path.startsWith("/assets")
@@ -68,69 +71,71 @@ class FirstAdministratorTest extends ConsoleTest {
         }
         assertThat(browser.get("/password").body()).doesNotContain("alpha");
         assertThat(browser.choosePassword("short").body()).contains("12 to 200 characters");
-        assertThat(browser.choosePassword(fixture.password()).body()).contains("Choose another");
+        assertThat(browser.choosePassword(fixture.password()).body())
+                .contains("must differ from your one-time password");
         String before = browser.cookie();
-        assertThat(browser.choosePassword(FRESH).statusCode()).isEqualTo(303);
+        assertThat(browser.choosePassword(NEW_PASSWORD).statusCode()).isEqualTo(303);
 
         assertThat(browser.cookie()).isNotEqualTo(before);
         assertThat(browser.get("/namespaces/alpha").statusCode()).isEqualTo(200);
-        assertThat(file()).doesNotExist();
+        assertThat(passwordFile()).doesNotExist();
         assertThat(fixture.console.passwordFile()).isEmpty();
-        assertThat(fixture.audit.told()).last().isEqualTo("acts: admin from 127.0.0.1: change-password");
+        assertThat(fixture.audit.entries()).last().isEqualTo("action: admin from 127.0.0.1: change-password");
         assertThat(browser.get("/password").statusCode()).isEqualTo(303);
         browser.setCookie(before);
         assertThat(browser.get("/").statusCode()).isEqualTo(303);
     }
 
     @Test
-    void anEmptyFile_givesAnAdministratorWhoForgotTheirPasswordAnother_andKeepsOtherAccounts() throws Exception {
-        fixture.signedIn().choosePassword(FRESH);
-        Browser admin = fixture.stranger();
-        admin.signIn(FRESH);
-        String oneTime = ConsoleFixture.issue(admin, "/accounts", Map.of("user", "anna"), "viewer");
+    void emptyPasswordFile_resetsTheAdminPassword_andKeepsOtherAccounts() throws Exception {
+        fixture.signedIn().choosePassword(NEW_PASSWORD);
+        Browser admin = fixture.newBrowser();
+        admin.signIn(NEW_PASSWORD);
+        String oneTimePassword = ConsoleFixture.issue(admin, "/accounts", Map.of("user", "anna"), "viewer");
         restart();
-        assertThat(file()).doesNotExist();
+        assertThat(passwordFile()).doesNotExist();
 
-        Files.createFile(file());
+        Files.createFile(passwordFile());
         restart();
-        assertThat(fixture.stranger().signIn(FRESH).statusCode()).isEqualTo(401);
-        assertThat(fixture.signedIn().choosePassword(FRESH).statusCode()).isEqualTo(303);
-        assertThat(fixture.stranger().signInAs("anna", oneTime).statusCode()).isEqualTo(303);
+        assertThat(fixture.newBrowser().signIn(NEW_PASSWORD).statusCode()).isEqualTo(401);
+        assertThat(fixture.signedIn().choosePassword(NEW_PASSWORD).statusCode()).isEqualTo(303);
+        assertThat(fixture.newBrowser().signInAs("anna", oneTimePassword).statusCode())
+                .isEqualTo(303);
     }
 
     @Test
-    void accountOfAnEarlierBuild_worksOn_whateverPasswordFileWasLeftBeside() throws Exception {
+    void legacyAccount_isMigrated_andAStalePasswordFileIsDeleted() throws Exception {
         stop();
-        RememberingStore empty = new RememberingStore();
+        FakeConsoleStore empty = new FakeConsoleStore();
         ConsoleFixture.withAdministrator(directory);
-        Files.writeString(file(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
+        Files.writeString(passwordFile(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
         try (ConsoleFixture upgraded =
-                new ConsoleFixture(directory, ConsoleFixture.quiet(200), empty, new TestClock())) {
+                new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200), empty, new TestClock())) {
             assertThat(upgraded.data.resolve("console-admin.json")).doesNotExist();
-            assertThat(file()).doesNotExist();
-            assertThat(upgraded.stranger().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
+            assertThat(passwordFile()).doesNotExist();
+            assertThat(upgraded.newBrowser().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
                     .isEqualTo(401);
             assertThat(upgraded.signedIn().get("/").statusCode()).isEqualTo(200);
         }
     }
 
     @Test
-    void generatedPasswordOfAnEarlierBuild_worksOn() throws Exception {
+    void legacyGeneratedPassword_stillWorks() throws Exception {
         stop();
-        Files.writeString(file(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
-        try (ConsoleFixture upgraded =
-                new ConsoleFixture(directory, ConsoleFixture.quiet(200), new RememberingStore(), new TestClock())) {
-            assertThat(upgraded.stranger().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
+        Files.writeString(passwordFile(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
+        try (ConsoleFixture upgraded = new ConsoleFixture(
+                directory, ConsoleFixture.changesOnlyTimings(200), new FakeConsoleStore(), new TestClock())) {
+            assertThat(upgraded.newBrowser().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
                     .isEqualTo(303);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"short", "ABCDEFGHJKLMNPQRSTUVWXY0", "ABCDEFGHJKLMNPQRSTUVWXYZa"})
-    void aPasswordFileThatWasNotGenerated_isRefusedAtTheStart(String content) throws IOException {
-        Files.writeString(file(), content + "\n");
+    void malformedPasswordFile_isRefusedAtStartup(String content) throws IOException {
+        Files.writeString(passwordFile(), content + "\n");
 
-        assertThatThrownBy(() -> Accounts.open(new RememberingStore(), fixture.data, new SecureRandom()))
+        assertThatThrownBy(() -> Accounts.open(new FakeConsoleStore(), fixture.data, new SecureRandom()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("console-admin-password is damaged");
     }

@@ -2,7 +2,7 @@ package io.rollcall.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.RawBrowser.Answer;
+import io.rollcall.adminui.RawHttpClient.Response;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -16,18 +16,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code /livez} and {@code /readyz}, as balancers and orchestrators ask for them. */
+/** Tests {@code /livez} and {@code /readyz} with the requests that load balancers and orchestrators send. */
 class HealthProbesTest {
     @TempDir
     private Path directory;
 
     private ConsoleFixture fixture;
-    private RawBrowser prober;
+    private RawHttpClient prober;
 
     @BeforeEach
     void start() throws IOException, GeneralSecurityException {
-        fixture = new ConsoleFixture(directory, ConsoleFixture.quiet(200));
-        prober = new RawBrowser(fixture.certificates, fixture.console.port());
+        fixture = new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200));
+        prober = new RawHttpClient(fixture.certificates, fixture.console.port());
     }
 
     @AfterEach
@@ -35,16 +35,19 @@ class HealthProbesTest {
         fixture.close();
     }
 
-    /** By HEAD as by GET. Planted bug: Javalin's own answer to HEAD, which is 200 whatever GET says. */
-    private void assertAnswer(String path, int status, String body) throws IOException {
-        Answer get = prober.request("GET", path);
+    /**
+     * Asserts the response to both GET and HEAD. HEAD is checked because Javalin's default HEAD handler would always
+     * return 200.
+     */
+    private void assertResponse(String path, int status, String body) throws IOException {
+        Response get = prober.request("GET", path);
         assertThat(get.status()).as("GET %s: %s", path, get).isEqualTo(status);
         assertThat(get.body()).isEqualTo(body);
-        Answer head = prober.request("HEAD", path);
+        Response head = prober.request("HEAD", path);
         assertThat(head.status()).as("HEAD %s: %s", path, head).isEqualTo(status);
         assertThat(head.body()).isEmpty();
-        for (Answer answer : List.of(get, head)) {
-            assertThat(answer.headers())
+        for (Response response : List.of(get, head)) {
+            assertThat(response.headers())
                     .containsEntry("content-type", "text/plain;charset=utf-8")
                     .containsEntry("cache-control", "no-store")
                     .containsEntry("x-content-type-options", "nosniff")
@@ -54,59 +57,65 @@ class HealthProbesTest {
     }
 
     @Test
-    void aGatewayThatIsWell_isLiveAndReady() throws IOException {
-        assertAnswer("/livez", 200, "ok\n");
-        assertAnswer("/readyz", 200, "ok\n");
-        assertThat(fixture.stranger().get("/readyz?verbose").body())
-                .as("over HTTP/2, no detail either")
+    void healthyGateway_isLiveAndReady() throws IOException {
+        assertResponse("/livez", 200, "ok\n");
+        assertResponse("/readyz", 200, "ok\n");
+        assertThat(fixture.newBrowser().get("/readyz?verbose").body())
+                .as("the body contains no details, even over HTTP/2 and with the verbose parameter")
                 .isEqualTo("ok\n");
     }
 
     @Test
     void aGatewayThatIsNotReady_isLive() throws IOException {
         fixture.backend.isReady = false;
-        assertAnswer("/livez", 200, "ok\n");
-        assertAnswer("/readyz", 503, "not ready\n");
+        assertResponse("/livez", 200, "ok\n");
+        assertResponse("/readyz", 503, "not ready\n");
     }
 
     @Test
-    void aGatewayThatIsNotLive_saysSo() throws IOException {
+    void gatewayThatIsNotLive_returns503() throws IOException {
         fixture.backend.isLive = false;
-        assertAnswer("/livez", 503, "not live\n");
+        assertResponse("/livez", 503, "not live\n");
     }
 
     @Test
-    void whoGuessesPasswords_holdsUpNoProber() throws IOException {
+    void signInRateLimit_doesNotAffectProbes() throws IOException {
         for (int i = 0; i < 8; i++) {
-            fixture.stranger().signIn("no-such-password");
+            fixture.newBrowser().signIn("no-such-password");
         }
-        assertThat(fixture.stranger().signIn(fixture.password()).statusCode()).isEqualTo(429);
-        assertAnswer("/livez", 200, "ok\n");
-        assertAnswer("/readyz", 200, "ok\n");
+        assertThat(fixture.newBrowser().signIn(fixture.password()).statusCode()).isEqualTo(429);
+        assertResponse("/livez", 200, "ok\n");
+        assertResponse("/readyz", 200, "ok\n");
     }
 
-    /** Kubernetes takes a redirect for success: a probe with the wrong path would never fail. */
+    /**
+     * Kubernetes treats a redirect as a successful probe. If a misspelled probe path were redirected to the sign-in
+     * page, the probe would never fail.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"/healthz", "/livez/", "/"})
-    void aMisspeltPath_isNoSuccess(String path) throws IOException {
+    void misspelledPath_returns401_insteadOfARedirect(String path) throws IOException {
         for (String method : List.of("GET", "HEAD")) {
             assertThat(prober.request(method, path, "Accept: */*").status()).isEqualTo(401);
             assertThat(prober.request(method, path).status()).isEqualTo(401);
         }
     }
 
-    /** Planted bug: the guard looked for a session first. */
+    /**
+     * Verifies that a probe request does not reset a session's idle timer, even if the request carries the session
+     * cookie.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"/livez", "/readyz"})
-    void aSession_isNeitherNeededNorProlonged(String path) throws IOException {
+    void probe_doesNotExtendASession(String path) throws IOException {
         Browser browser = fixture.signedIn();
-        fixture.pass(Duration.ofMinutes(20));
-        HttpResponse<String> answer = browser.get(path);
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().allValues("Set-Cookie")).isEmpty();
-        fixture.pass(Duration.ofMinutes(20));
+        fixture.advanceTime(Duration.ofMinutes(20));
+        HttpResponse<String> response = browser.get(path);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().allValues("Set-Cookie")).isEmpty();
+        fixture.advanceTime(Duration.ofMinutes(20));
         assertThat(browser.get("/account").statusCode())
-                .as("40 minutes without a page")
+                .as("the session has been idle for 40 minutes")
                 .isEqualTo(303);
     }
 }

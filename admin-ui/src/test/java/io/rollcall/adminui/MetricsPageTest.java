@@ -9,50 +9,57 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Metrics are for whoever holds the scrape token, and for nobody else. */
+/**
+ * Tests that {@code /metrics} requires a bearer token. The token must be either the one that the gateway writes to its
+ * {@code metrics-token} file, or an API token that has access to all namespaces.
+ */
 class MetricsPageTest extends ConsoleTest {
     private String token() throws IOException {
         return Files.readString(fixture.data.resolve("metrics-token")).strip();
     }
 
     private HttpResponse<String> scrape(String authorization) {
-        return fixture.stranger().get("/metrics", "Authorization", authorization);
+        return fixture.newBrowser().get("/metrics", "Authorization", authorization);
     }
 
     @Test
-    void withTheToken_metricsAreShown() throws IOException {
-        HttpResponse<String> answer = scrape("Bearer " + token());
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("Content-Type"))
+    void scrapeToken_grantsAccessToMetrics() throws IOException {
+        HttpResponse<String> response = scrape("Bearer " + token());
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type"))
                 .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain"));
-        assertThat(answer.body()).isEqualTo("nodes 3\n");
+        assertThat(response.body()).isEqualTo("nodes 3\n");
     }
 
     @Test
-    void withoutTheToken_nothingIsShown_alsoToAnAdministrator() throws IOException {
-        for (HttpResponse<String> answer : List.of(
-                fixture.stranger().get("/metrics"),
+    void requestWithoutTheToken_isRefused_evenForAnAdministrator() throws IOException {
+        for (HttpResponse<String> response : List.of(
+                fixture.newBrowser().get("/metrics"),
                 scrape("Bearer " + token() + "x"),
                 scrape("Basic " + token()),
                 fixture.signedIn().get("/metrics"))) {
-            assertThat(answer.statusCode()).isEqualTo(401);
-            assertThat(answer.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
-            assertThat(answer.body()).doesNotContain("nodes").doesNotContain(token());
+            assertThat(response.statusCode()).isEqualTo(401);
+            assertThat(response.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
+            assertThat(response.body()).doesNotContain("nodes").doesNotContain(token());
         }
     }
 
-    /** For gateways that share their registry, and so their API tokens. */
+    /**
+     * The metrics endpoint also accepts API tokens, so that Prometheus can scrape a whole gateway cluster with one
+     * credential. An API token is valid on every gateway, whereas each gateway has its own metrics-token file.
+     */
     @Test
-    void anApiToken_willDo_ifItIsForAllNamespaces() throws Exception {
-        assertThat(scrape("Bearer " + fixture.token("prometheus", "viewer")).statusCode())
+    void apiToken_isAccepted_onlyIfItCoversAllNamespaces() throws Exception {
+        assertThat(scrape("Bearer " + fixture.createToken("prometheus", "viewer"))
+                        .statusCode())
                 .isEqualTo(200);
-        assertThat(scrape("Bearer " + fixture.token("tenant", "administrator", "alpha"))
+        assertThat(scrape("Bearer " + fixture.createToken("tenant", "administrator", "alpha"))
                         .statusCode())
                 .isEqualTo(401);
     }
 
     @Test
-    void theToken_isItsOwnersAlone_andStays() throws Exception {
+    void tokenFile_isOwnerOnly_andSurvivesARestart() throws Exception {
         String token = token();
         assertThat(token).hasSizeGreaterThanOrEqualTo(43);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(fixture.data.resolve("metrics-token"))))

@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 class NodeCellsTest {
     @Test
     void eachNodeHasACell() {
-        assertThat(words(cells(1)))
+        assertThat(describe(cells(1)))
                 .containsExactly("1 ACTIVE", "2 ACTIVE leader", "3 FAILED", "9 SUSPECTED", "10 ACTIVE");
     }
 
     @Test
-    void aSharedCell_showsTheWorstOfItsNodes_andTheLeader() {
-        assertThat(words(cells(2))).containsExactly("1 ACTIVE leader", "3 FAILED", "10 ACTIVE");
-        assertThat(words(cells(100))).containsExactly("1 FAILED leader");
+    void sharedCell_showsTheWorstState_andTheLeader() {
+        assertThat(describe(cells(2))).containsExactly("1 ACTIVE leader", "3 FAILED", "10 ACTIVE");
+        assertThat(describe(cells(100))).containsExactly("1 FAILED leader");
     }
 
     @Test
-    void thereIsNoCellOfNoNode() {
+    void emptyCells_areNeverCreated() {
         assertThat(new NodeCells.Builder(1, 0).build().size()).isZero();
         assertThatThrownBy(() -> new NodeCells.Builder(0, 5)).hasMessage("nodes per cell: 0 (expected: 1 or more)");
     }
@@ -37,11 +37,11 @@ class NodeCellsTest {
                 .build();
     }
 
-    private static List<String> words(NodeCells cells) {
-        List<String> words = new ArrayList<>();
+    private static List<String> describe(NodeCells cells) {
+        List<String> descriptions = new ArrayList<>();
         for (int i = 0; i < cells.size(); i++) {
-            words.add(cells.firstId(i) + " " + cells.state(i) + (cells.hasLeader(i) ? " leader" : ""));
+            descriptions.add(cells.firstId(i) + " " + cells.state(i) + (cells.hasLeader(i) ? " leader" : ""));
         }
-        return words;
+        return descriptions;
     }
 }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleReports.ExcludedNode;
 import io.rollcall.adminui.ConsoleReports.JoinReport;
-import io.rollcall.adminui.ConsoleReports.LeftOutNode;
-import io.rollcall.adminui.ConsoleReports.MeshNack;
-import io.rollcall.adminui.ConsoleReports.MeshReport;
+import io.rollcall.adminui.ConsoleReports.XdsNack;
+import io.rollcall.adminui.ConsoleReports.XdsReport;
+import io.rollcall.adminui.page.Formats;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -25,7 +28,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the pages about nodes, events, credentials and joining say, and that their exports say the same. */
+/**
+ * Tests the pages that show nodes, events, security information and connection instructions. Also verifies that the
+ * JSON and CSV exports contain the same data as the pages.
+ */
 class NodePagesTest extends ConsoleTest {
     private static final Pattern ROW = Pattern.compile("<tr data-node-id=\"(\\d+)\"");
     private Browser browser;
@@ -36,8 +42,8 @@ class NodePagesTest extends ConsoleTest {
     }
 
     @Test
-    void tenThousandNodes_comeInPages_filteredAndOrderedByTheAddress() throws IOException {
-        fixture.backend.found("alpha", 7, many(10_000));
+    void tenThousandNodes_arePaginatedFilteredAndSorted() throws IOException {
+        fixture.backend.putNamespace("alpha", 7, nodes(10_000));
 
         HttpResponse<String> first = browser.get("/namespaces/alpha");
         assertThat(rows(first.body())).hasSize(100).startsWith(1, 2, 3);
@@ -47,10 +53,10 @@ class NodePagesTest extends ConsoleTest {
                 .body();
         assertThat(rows(failed)).hasSize(100).startsWith(9_000, 8_990);
 
-        // Exports have all that matches, in the same order, whatever page is open.
+        // The JSON and CSV exports are not paginated. They contain all matching nodes, in the requested order.
         String filter = "?state=failed&text=zone%3Dnorth&descending=true";
         JsonNode json = json("/api/v1/namespaces/alpha/nodes" + filter);
-        assertThat(json.get("found").asInt()).isEqualTo(1_000);
+        assertThat(json.get("matched").asInt()).isEqualTo(1_000);
         assertThat(json.get("nodes")).hasSize(1_000);
         assertThat(json.get("nodes").get(0).get("node_id").asInt()).isEqualTo(10_000);
         HttpResponse<String> csv = browser.get("/api/v1/namespaces/alpha/nodes.csv" + filter);
@@ -63,7 +69,7 @@ class NodePagesTest extends ConsoleTest {
 
     @Test
     void aRefreshAmongTenThousandNodes_isSmall() {
-        fixture.backend.found("alpha", 7, many(10_000));
+        fixture.backend.putNamespace("alpha", 7, nodes(10_000));
         HttpResponse<String> refresh =
                 browser.get("/namespaces/alpha", "HX-Request", "true", "Accept-Encoding", "gzip");
         assertThat(refresh.headers().firstValue("Content-Encoding")).hasValue("gzip");
@@ -71,66 +77,73 @@ class NodePagesTest extends ConsoleTest {
                 .isLessThan(20_000);
     }
 
-    /** Planted bug: the session was part of what a rendering is kept by. */
+    /** Verifies that signed-in users with the same roles share one cached rendering of a page. */
     @Test
-    void aRefresh_isRenderedOnce_forAllWhoSeeTheSame() throws IOException {
-        fixture.backend.found("alpha", 7, many(200));
+    void refresh_isRenderedOnce_forViewersWithTheSameAccess() throws IOException {
+        fixture.backend.putNamespace("alpha", 7, nodes(200));
         Browser other = fixture.signedIn();
         Browser limited = fixture.signedIn("anna", "viewer", "alpha");
         String first = fragment("/namespaces/alpha");
-        int rendered = fixture.backend.details.get();
+        int rendered = fixture.backend.detailCalls.get();
         assertThat(other.get("/namespaces/alpha", "HX-Request", "true").body()).isEqualTo(first);
-        assertThat(fixture.backend.details).hasValue(rendered);
+        assertThat(fixture.backend.detailCalls).hasValue(rendered);
         limited.get("/namespaces/alpha", "HX-Request", "true");
-        assertThat(fixture.backend.details.get()).as("for another access").isGreaterThan(rendered);
+        assertThat(fixture.backend.detailCalls.get())
+                .as("a viewer with different access gets a separate rendering")
+                .isGreaterThan(rendered);
     }
 
-    /** Compressed ones are kept, too. Planted bug: by the rendering alone. */
+    /**
+     * When a page refreshes, the browser uses the Shown-Parts header to list the page sections that are already on
+     * screen. Verifies that the response omits those sections. The test runs with and without gzip, because compressed
+     * responses are cached separately.
+     */
     @Test
-    void aRefresh_hasWhatThePageLacks_compressedOrNot() throws IOException {
-        fixture.backend.found("alpha", 7, many(3));
-        String whole = fragment("/namespaces/alpha");
+    void refresh_returnsOnlyMissingParts_compressedOrNot() throws IOException {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
+        String full = fragment("/namespaces/alpha");
         String shown = Pattern.compile("data-hash=\"([0-9a-f]+)\"")
-                .matcher(whole.substring(0, whole.indexOf("id=\"namespace-nodes\"")))
+                .matcher(full.substring(0, full.indexOf("id=\"namespace-nodes\"")))
                 .results()
                 .map(part -> part.group(1))
                 .collect(Collectors.joining(" "));
-        String[] partly = {"HX-Request", "true", "Shown-Parts", shown};
-        String rest = browser.get("/namespaces/alpha", partly).body();
-        assertThat(rest).startsWith("<div id=\"namespace-nodes\"").isEqualTo(whole.substring(whole.indexOf(rest)));
-        assertThat(browser.unzipped("/namespaces/alpha", "HX-Request", "true")).isEqualTo(whole);
-        assertThat(browser.unzipped("/namespaces/alpha", partly)).isEqualTo(rest);
+        String[] partialHeaders = {"HX-Request", "true", "Shown-Parts", shown};
+        String rest = browser.get("/namespaces/alpha", partialHeaders).body();
+        assertThat(rest).startsWith("<div id=\"namespace-nodes\"").isEqualTo(full.substring(full.indexOf(rest)));
+        assertThat(browser.getGzipped("/namespaces/alpha", "HX-Request", "true"))
+                .isEqualTo(full);
+        assertThat(browser.getGzipped("/namespaces/alpha", partialHeaders)).isEqualTo(rest);
     }
 
     @Test
-    void twoFilters_areTwoPages_alsoWhenTheyRefreshTogether() {
-        fixture.backend.found("alpha", 7, many(20));
+    void differentFilters_areCachedSeparately() {
+        fixture.backend.putNamespace("alpha", 7, nodes(20));
         assertThat(rows(fragment("/namespaces/alpha?state=failed"))).containsExactly(10, 20);
         assertThat(rows(fragment("/namespaces/alpha?text=11"))).containsExactly(11);
     }
 
     @Test
-    void meshClients_areOnTheNamespacesPage_withWhatTheyRejected_andWhomTheyAreNotToldOf() throws IOException {
-        fixture.backend.found("alpha", 7, many(3));
-        List<LeftOutNode> leftOut = IntStream.rangeClosed(1, 10)
-                .mapToObj(node -> new LeftOutNode(node, "registered by host name"))
+    void namespacePage_showsXdsStreamsNacksAndExcludedNodes() throws IOException {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
+        List<ExcludedNode> excluded = IntStream.rangeClosed(1, 10)
+                .mapToObj(node -> new ExcludedNode(node, "registered by host name"))
                 .toList();
-        fixture.backend.reports().mesh = new MeshReport(
+        fixture.backend.reports().xdsReport = new XdsReport(
                 2,
-                leftOut,
+                excluded,
                 5,
-                Optional.of(new MeshNack(Instant.EPOCH, "node 1", "endpoints", "<i>sparse</i> priorities")));
+                Optional.of(new XdsNack(Instant.EPOCH, "node 1", "endpoints", "<i>sparse</i> priorities")));
         assertThat(browser.get("/namespaces/alpha").body())
                 .contains("2 xDS streams open.", "node 1 (registered by host name), node 2 (", " and 2 more.")
-                .contains("node 1 rejected its endpoints", "&lt;i&gt;sparse&lt;/i&gt; priorities");
-        JsonNode mesh = json("/api/v1/namespaces/alpha").get("mesh");
-        assertThat(mesh.get("nacks").asInt()).isEqualTo(5);
-        assertThat(mesh.get("left_out")).hasSize(10);
+                .contains("node 1 rejected the endpoints", "&lt;i&gt;sparse&lt;/i&gt; priorities");
+        JsonNode xds = json("/api/v1/namespaces/alpha").get("xds");
+        assertThat(xds.get("nacks").asInt()).isEqualTo(5);
+        assertThat(xds.get("excluded_nodes")).hasSize(10);
     }
 
     @Test
-    void badParameters_areNamed() {
-        fixture.backend.found("alpha", 7, many(3));
+    void invalidParameters_areNamedInTheError() {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
         HttpResponse<String> state = browser.get("/api/v1/namespaces/alpha/nodes?state=dead");
         assertThat(state.statusCode()).isEqualTo(400);
         assertThat(state.body()).contains("state: dead (expected: active, suspected, failed)");
@@ -139,57 +152,103 @@ class NodePagesTest extends ConsoleTest {
     }
 
     @Test
-    void theLastHour_isCharted_andWhatARestartForgotIsGrey() {
-        fixture.backend.found("alpha", 92, many(9));
-        fixture.backend.overview().led("alpha", "2@90", "0@90", "1@92");
+    void lastHour_isCharted_andTheTimeBeforeStartupIsGray() {
+        fixture.backend.putNamespace("alpha", 92, nodes(9));
+        fixture.backend.overview().setLeaderHistory("alpha", "2@90", "0@90", "1@92");
         assertThat(browser.get("/namespaces/alpha").body())
-                .contains("Last hour", "the lease ends after 15 s", "joined, 3 left", "1 change; dashed")
+                .contains("Last hour", "Node timeout: 15 s", "joined, 3 left", "1 change; dashed")
                 .doesNotContain("class=\"unrecorded\"");
 
         fixture.backend.startedAt = Instant.now().minusSeconds(600);
         fixture.backend.overview().samples = 60;
         assertThat(browser.get("/namespaces/alpha").body())
                 .containsPattern("class=\"unrecorded\" width=\"8[0-9.]+%\"")
-                .contains("Last hour", "Grey: not recorded. The gateway started at");
-        fixture.backend.found("empty", 0, List.of());
+                .contains("Last hour", "Gray areas have no data. The gateway started at");
+        fixture.backend.putNamespace("empty", 0, List.of());
         assertThat(browser.get("/namespaces/empty").body()).doesNotContain("Joins and leaves");
     }
 
     @Test
-    void whoNamesAnotherLeader_isSaid_inPictureListPageAndJson() throws IOException {
-        String refusal = "term: 91 (expected: > 92, led by node 1)";
-        fixture.backend.found(
+    void conflictingLeaderClaims_appearInDiagramListNodePageAndJson() throws IOException {
+        String refusal = "term: 91 (expected: > 92; the current term was won by node 1)";
+        fixture.backend.putNamespace(
                 "alpha",
                 92,
                 List.of(
-                        FakeBackend.naming(FakeBackend.leader(1), 1, 92, true, ""),
-                        FakeBackend.naming(FakeBackend.node(2), 2, 90, false, ""),
-                        FakeBackend.naming(FakeBackend.node(3), 7, 91, false, refusal),
-                        FakeBackend.node(4)));
+                        FakeBackend.withLeaderClaim(FakeBackend.leader(1), 1, 92, true, ""),
+                        FakeBackend.withLeaderClaim(FakeBackend.node(2), 2, 90, false, ""),
+                        FakeBackend.withLeaderClaim(FakeBackend.node(3), 7, 91, false, refusal),
+                        FakeBackend.node(4),
+                        FakeBackend.withLeaderClaim(FakeBackend.node(5), 1, 92, true, "")));
         String page = browser.get("/namespaces/alpha").body();
         assertThat(Pattern.compile("class=\"spoke (\\w+)\" x1")
                         .matcher(page)
                         .results()
                         .map(line -> line.group(1)))
-                .containsExactly("agrees", "differs", "refused", "silent");
+                .containsExactly("differs", "refused", "unreported", "agrees");
         assertThat(page)
-                .as("refused ones first")
+                .as("the ring draws the leader once and has one legend")
+                .containsOnlyOnce("<title>node 1, leader")
+                .containsOnlyOnce("class=\"legend");
+        assertThat(page)
+                .as("refused claims are listed first")
                 .containsSubsequence(
-                        "node 3</a> named node 7, term 91", "refused: term: 91", "node 2</a> named node 2");
+                        "node 3</a> reported node 7, term 91", "refused: term: 91", "node 2</a> reported node 2");
         assertThat(browser.get("/namespaces/alpha/nodes/3").body())
-                .contains("node 7, term 91", "refused: term: 91 (expected: &gt; 92, led by node 1)", "4 min ago");
+                .contains(
+                        "node 7, term 91",
+                        "refused: term: 91 (expected: &gt; 92; the current term was won by node 1)",
+                        "4 min ago");
         JsonNode claim = json("/api/v1/namespaces/alpha/nodes/3").get("leader_claim");
         assertThat(claim.get("leader_id").asInt()).isEqualTo(7);
         assertThat(claim.get("refusal").asText()).isEqualTo(refusal);
-        assertThat(claim.get("on_record").asBoolean()).isFalse();
+        assertThat(claim.get("matches_registry").asBoolean()).isFalse();
         assertThat(json("/api/v1/namespaces/alpha/nodes/4").get("leader_claim").isNull())
                 .isTrue();
     }
 
-    /** Clients and the command line print them unsigned; the console printed half of them with a minus. */
+    @Test
+    void eventLists_nameEveryChangeOfAnEvent() {
+        fixture.backend.putNamespace("alpha", 7, nodes(11));
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
+        for (String path : List.of(
+                "/events",
+                "/events/1",
+                "/events?text=registered+and+became",
+                "/namespaces/alpha",
+                "/namespaces/alpha/nodes/11")) {
+            assertThat(browser.get(path).body())
+                    .as(path)
+                    .contains("Node 11 registered and became the leader")
+                    .doesNotContain("and 1 more");
+        }
+    }
+
+    @Test
+    void everyAge_endsWithAgo() {
+        Issue issue = new Issue(Severity.WARNING, "Node 17 failed", Instant.now(), "It is not listed", "Restart it");
+        fixture.backend.putNamespace(
+                "alpha", 7, List.of(FakeBackend.withLeaderClaim(FakeBackend.node(11), 2, 6, false, "")), issue);
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
+        Pattern age = Pattern.compile("<time [^>]*>([\\d.]+ (?:s|min|h)\\b[^<]*)</time>");
+        for (String path : List.of("/", "/namespaces/alpha", "/namespaces/alpha/nodes/11", "/security")) {
+            assertThat(age.matcher(browser.get(path).body()).results().map(found -> found.group(1)))
+                    .as(path)
+                    .isNotEmpty()
+                    .allMatch(text -> text.endsWith(" ago"));
+        }
+        assertThat(Formats.ago(Instant.EPOCH, Instant.ofEpochMilli(18_900))).isEqualTo("18 s ago");
+        assertThat(Formats.ago(Instant.EPOCH, Instant.ofEpochMilli(6_200))).isEqualTo("6 s ago");
+        assertThat(Formats.ago(Instant.ofEpochMilli(300), Instant.EPOCH)).isEqualTo("0 s ago");
+    }
+
+    /**
+     * An incarnation is the ID of one run of a node's process. Clients and the CLI print the incarnation as an unsigned
+     * number, so the console must not show a negative number.
+     */
     @Test
     void incarnations_areUnsigned() throws IOException {
-        fixture.backend.found("alpha", 7, many(3));
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
         assertThat(browser.get("/namespaces/alpha/nodes/1").body()).contains("<code>18446744073709551609</code>");
         assertThat(json("/api/v1/namespaces/alpha/nodes/1").get("incarnation").asText())
                 .isEqualTo("18446744073709551609");
@@ -197,35 +256,36 @@ class NodePagesTest extends ConsoleTest {
 
     @Test
     void aFailedNode_keepsItsPage_withTheLastRefusal() throws IOException {
-        fixture.backend.found(
+        fixture.backend.putNamespace(
                 "alpha", 7, List.of(FakeBackend.node(17, NodeState.FAILED, Duration.ofSeconds(80), Map.of())));
         fixture.backend
                 .reports()
-                .happened
-                .add(Happenings.refusal(4, "alpha", 60, "node/17", "TOKEN_EXPIRED", "token: ended 12 s ago"));
+                .recordedEvents
+                .add(SampleEvents.refusal(4, "alpha", 60, "node/17", "TOKEN_EXPIRED", "token: expired 12 s ago"));
         String page = browser.get("/namespaces/alpha/nodes/17").body();
-        assertThat(page).contains("Its lease ended", "10.0.0.17:50051", "TOKEN_EXPIRED", "token: ended 12 s ago");
+        assertThat(page)
+                .contains("so its lease expired", "10.0.0.17:50051", "TOKEN_EXPIRED", "token: expired 12 s ago");
         assertThat(json("/api/v1/namespaces/alpha/nodes/17").get("status").asText())
                 .isEqualTo("failed");
     }
 
     @Test
-    void aNodeThatNeverGotIn_hasAPageWithTheReason_andOthersHaveNone() {
-        fixture.backend.found("alpha", 7, many(3));
+    void refusedNode_hasAPageWithTheReason_butUnknownNodeHasNone() {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
         fixture.backend
                 .reports()
-                .happened
-                .add(Happenings.refusal(4, "alpha", 60, "node/9", "TOKEN_FOREIGN", "token: of another issuer"));
+                .recordedEvents
+                .add(SampleEvents.refusal(4, "alpha", 60, "node/9", "TOKEN_INVALID", "token: wrong issuer"));
         assertThat(browser.get("/namespaces/alpha/nodes/9").body())
-                .contains("The registry does not have this node", "token: of another issuer");
+                .contains("This node is not registered", "token: wrong issuer");
         assertThat(browser.get("/namespaces/alpha/nodes/10").statusCode()).isEqualTo(404);
         assertThat(browser.get("/namespaces/alpha/nodes/x").statusCode()).isEqualTo(404);
     }
 
     @Test
-    void events_areFiltered_andEachHasAnAddress() throws IOException {
-        fixture.backend.found("alpha", 7, many(3));
-        Happenings.fill(fixture.backend.reports(), "alpha");
+    void events_canBeFiltered_andEachHasItsOwnUrl() throws IOException {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
         assertThat(browser.get("/events?namespace=alpha&kind=refusal").body())
                 .contains("data-line=\"4\"", "TOKEN_EXPIRED")
                 .doesNotContain("data-line=\"5\"", "data-line=\"3\"");
@@ -237,17 +297,17 @@ class NodePagesTest extends ConsoleTest {
         assertThat(browser.get("/events?size=2").body()).contains("before=7");
 
         assertThat(browser.get("/events").body())
-                .contains("verified from line 17\u202f002 up to line 18\u202f204", "--head 18204:9f9f");
-        assertThat(json("/api/v1/audit").get("checked_lines").get("to").asLong())
+                .contains("verified from line 17\u202f002 to line 18\u202f204", "--head 18204:9f9f");
+        assertThat(json("/api/v1/audit").get("verified_lines").get("to").asLong())
                 .isEqualTo(18_204);
         assertThat(fixture.signedIn("anna", "operator", "alpha").get("/events").body())
-                .as("the number of lines tells how busy others are")
+                .as("the line count would reveal the activity of other tenants")
                 .doesNotContain("18204", "verified");
     }
 
     @Test
-    void security_showsWhatEnds_whatWasReloaded_andWhoWasRefused() throws IOException {
-        Happenings.fill(fixture.backend.reports(), "alpha");
+    void securityPage_showsExpiriesReloadsAndRefusals() throws IOException {
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
         assertThat(browser.get("/security").body())
                 .containsSubsequence("CN=gateway.example", "9 days", "CN=alpha CA 2025")
                 .containsSubsequence("data-reason=\"CERTIFICATE_UNTRUSTED\"", "1\u202f412", "203.0.113.7")
@@ -256,15 +316,15 @@ class NodePagesTest extends ConsoleTest {
     }
 
     @Test
-    void joining_ticksStepByStep_andSaysWhatStandsInTheWay() throws IOException {
-        fixture.backend.found("alpha", 7, many(3));
+    void connectPage_showsEachStep_andTheReasonForAFailure() throws IOException {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
         String path = "/connect?namespace=alpha&node=9";
         assertThat(states(path)).containsExactly("waiting", "waiting", "waiting", "waiting", "waiting");
 
         fixture.backend
                 .reports()
-                .happened
-                .add(Happenings.refusal(5, "alpha", 3, "node/9", "TOKEN_EXPIRED", "token: ended 12 s ago"));
+                .recordedEvents
+                .add(SampleEvents.refusal(5, "alpha", 3, "node/9", "TOKEN_EXPIRED", "token: expired 12 s ago"));
         assertThat(states(path)).containsExactly("done", "done", "failed", "waiting", "waiting");
         JsonNode joining = json("/api/v1/namespaces/alpha/nodes/9/joining");
         assertThat(joining.get("connected").asBoolean()).isFalse();
@@ -281,34 +341,34 @@ class NodePagesTest extends ConsoleTest {
     }
 
     @Test
-    void removingANode_needsAReason_andIsPutOnRecordFirst() {
-        fixture.backend.found("alpha", 7, many(3));
+    void removingANode_requiresAReason_andIsAuditedFirst() {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
         String path = "/namespaces/alpha/nodes/2/remove";
         assertThat(browser.get(path).body()).contains("other nodes no longer see it");
         assertThat(act(path, " ").statusCode()).isEqualTo(422);
-        fixture.audit.fail(true);
+        fixture.audit.setFailing(true);
         assertThat(act(path, "broken disk").statusCode()).isEqualTo(503);
-        fixture.audit.fail(false);
+        fixture.audit.setFailing(false);
         assertThat(fixture.backend.reports().node("alpha", 2)).isPresent();
 
         assertThat(act(path, "broken disk").headers().firstValue("Location")).hasValue("/namespaces/alpha");
         assertThat(fixture.backend.reports().node("alpha", 2)).isEmpty();
-        assertThat(fixture.audit.told()).last().asString().endsWith("node 2 of alpha: broken disk");
+        assertThat(fixture.audit.entries()).last().asString().endsWith("node 2 of alpha: broken disk");
     }
 
     @Test
-    void aResetThatIsRefused_saysWhy() {
-        fixture.backend.found("alpha", 7, many(3));
+    void refusedReset_showsTheReason() {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
         HttpResponse<String> refused = act("/namespaces/alpha/reset", "moved");
         assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.body()).contains("Nothing was changed: members are live.", "value=\"moved\"");
-        Map<String, String> forced = Map.of("csrf", browser.csrf(), "because", "moved", "confirmed", "yes");
+        assertThat(refused.body()).contains("Nothing was changed: nodes are still running.", "value=\"moved\"");
+        Map<String, String> forced = Map.of("csrf", browser.csrf(), "reason", "moved", "confirmed", "yes");
         assertThat(browser.post("/namespaces/alpha/reset", forced).statusCode()).isEqualTo(303);
         assertThat(fixture.backend.actions().resets).containsExactly("alpha 1: moved");
     }
 
-    private HttpResponse<String> act(String path, String because) {
-        return browser.post(path, Map.of("csrf", browser.csrf(), "because", because));
+    private HttpResponse<String> act(String path, String reason) {
+        return browser.post(path, Map.of("csrf", browser.csrf(), "reason", reason));
     }
 
     private List<String> states(String path) {
@@ -319,8 +379,8 @@ class NodePagesTest extends ConsoleTest {
                 .toList();
     }
 
-    /** Every tenth one has failed. */
-    private static List<NodeView> many(int count) {
+    /** Returns the given number of nodes, of which every tenth has failed. */
+    private static List<NodeView> nodes(int count) {
         List<NodeView> nodes = new ArrayList<>();
         for (int id = 1; id <= count; id++) {
             nodes.add(
@@ -344,8 +404,8 @@ class NodePagesTest extends ConsoleTest {
     }
 
     private JsonNode json(String path) throws IOException {
-        HttpResponse<String> answer = browser.get(path);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(answer.body());
+        HttpResponse<String> response = browser.get(path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body());
     }
 }

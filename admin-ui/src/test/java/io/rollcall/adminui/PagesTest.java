@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.AdminConsole.Settings;
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What pages and JSON say of the gateway, and the headers they say it under. */
+/** Tests the content and the response headers of the console's pages and JSON API. */
 class PagesTest extends ConsoleTest {
     private Browser browser;
 
@@ -35,50 +35,49 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
-    void emptyGateway_saysWhatToDo() {
-        assertThat(browser.get("/").body())
-                .contains("No node is registered yet", "<code>localhost:8090</code>", "RegisterNode");
+    void emptyGateway_showsHowToConnect() {
+        assertThat(browser.get("/").body()).contains("No nodes yet", "<code>localhost:8090</code>", "RegisterNode");
     }
 
     @Test
-    void namespaces_areShownWithTheirLeaders_andWhatNeedsAttention() {
-        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1), FakeBackend.node(2)));
-        fixture.backend.found(
+    void namespaces_areShownWithLeadersAndIssues() {
+        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1), FakeBackend.node(2)));
+        fixture.backend.putNamespace(
                 "beta",
                 0,
                 List.of(FakeBackend.node(6, NodeState.SUSPECTED, Duration.ofSeconds(17), Map.of())),
-                new Attention(
+                new Issue(
                         Severity.PROBLEM,
                         "The namespace has no leader",
                         Instant.now().minusSeconds(190),
-                        "The gateway waits for a member to report one",
-                        "See why the members do not elect"));
+                        "The gateway is waiting for a node to report a leader",
+                        "Check why the election is failing"));
         assertThat(browser.get("/namespaces").body())
                 .contains("data-namespace=\"alpha\"", "data-namespace=\"beta\"", "node 1", "10.0.0.1:50051")
                 .contains("The namespace has no leader");
         assertThat(browser.get("/").body())
-                .contains("The namespace has no leader", "See why the members do not elect", "3 min")
+                .contains("The namespace has no leader", "Check why the election is failing", "3 min")
                 .contains("data-severity=\"problem\"", "data-events=\"/api/v1/events\"");
     }
 
     @Test
-    void overview_showsWhatNeedsAttentionOfTheGatewayItself() {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-        fixture.backend.needsAttention(new Attention(
+    void overview_showsGatewayIssues() {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+        fixture.backend.setGatewayIssues(new Issue(
                 Severity.PROBLEM,
-                "its new certificate cannot be used",
+                "the new certificate cannot be used",
                 Instant.now().minusSeconds(190),
-                "new connections are shown the one before",
+                "new connections still get the previous certificate",
                 "renew it"));
 
         assertThat(browser.get("/").body())
-                .contains("<p class=\"what\">its new certificate cannot be used</p>", "renew it")
+                .contains("<p class=\"summary\">the new certificate cannot be used</p>", "renew it")
                 .contains("data-testid=\"alerts\">1</span>");
     }
 
     @Test
     void namespacePage_showsEveryNodeWithItsState() {
-        fixture.backend.found(
+        fixture.backend.putNamespace(
                 "alpha",
                 18_204,
                 List.of(
@@ -90,17 +89,17 @@ class PagesTest extends ConsoleTest {
         assertThat(page).contains("data-node-id=\"1\" data-state=\"active\" data-leader=\"true\"");
         assertThat(page).contains("data-node-id=\"2\" data-state=\"suspected\" data-leader=\"false\"");
         assertThat(page).contains("data-node-id=\"3\" data-state=\"failed\"");
-        assertThat(page).contains("data-testid=\"leader\" data-leader=\"1\"", "term 18\u202f204");
+        assertThat(page).contains("data-testid=\"leader\" data-leader=\"1\"", "Term 18\u202f204");
         assertThat(page)
                 .contains("0.4 s ago", "12 s ago", "1 missed", "10 min ago")
                 .doesNotContain("120 missed");
-        assertThat(page).contains("15 s", "a heartbeat every 5 s", "epoch 1");
+        assertThat(page).contains("15 s", "Heartbeat every 5 s", "Epoch 1");
     }
 
     @Test
-    void whatNodesSay_isTextAndNeverMarkup() {
+    void nodeMetadata_isHtmlEscaped() {
         String hostile = "<script>alert(1)</script>\"' onmouseover=\"x";
-        fixture.backend.found(
+        fixture.backend.putNamespace(
                 "alpha", 1, List.of(FakeBackend.node(1, NodeState.ACTIVE, Duration.ZERO, Map.of(hostile, hostile))));
         String page = browser.get("/namespaces/alpha").body();
 
@@ -108,8 +107,8 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
-    void fragment_isTheContentAlone() {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+    void fragment_omitsThePageLayout() {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
         HttpResponse<String> fragment = browser.get("/namespaces/alpha", "HX-Request", "true");
 
         assertThat(fragment.body())
@@ -118,7 +117,7 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
-    void everyAnswer_isLockedDown() {
+    void everyResponse_hasSecurityHeaders() {
         for (String path : new String[] {"/", "/signin", "/nothing", "/api/v1/namespaces", "/api/v1/nothing"}) {
             Map<String, List<String>> headers = browser.get(path).headers().map();
             assertThat(headers)
@@ -135,8 +134,8 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
-    void pages_holdNoInlineScriptOrStyle() {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
+    void pages_containNoInlineScriptOrStyle() {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
         for (String path : new String[] {"/", "/namespaces", "/namespaces/alpha", "/account", "/nothing"}) {
             assertThat(browser.get(path).body())
                     .doesNotContainPattern(Pattern.compile(
@@ -144,17 +143,21 @@ class PagesTest extends ConsoleTest {
         }
     }
 
-    /** Planted bug: the page that helps a node to connect had no JSON. */
+    /**
+     * Verifies that each page links to a working JSON version of its data, and shows a shell command that the user can
+     * copy.
+     */
     @Test
-    void everyPage_namesItsJson_andItsShellCommand() {
-        fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-        Happenings.fill(fixture.backend.reports(), "alpha");
-        Pattern same = Pattern.compile("The same as <a href=\"([^\"]+)\">JSON</a>.*data-copy=\"([^\"]+)\"");
+    void everyPage_hasAnApiMenuInItsHeader_withAJsonLinkAndAShellCommand() {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
+        Pattern apiMenu = Pattern.compile("(?s)>API</summary>.*?href=\"([^\"]+)\".*data-copy=\"([^\"]+)\".*<main ");
         for (String path : List.of(
                 "/",
                 "/namespaces?show=attention&q=a",
                 "/namespaces/alpha",
                 "/namespaces/alpha/nodes/1",
+                "/namespaces/alpha/quotas",
                 "/events?kind=refusal&namespace=alpha",
                 "/events/4",
                 "/security",
@@ -162,7 +165,11 @@ class PagesTest extends ConsoleTest {
                 "/connect?namespace=alpha&node=7",
                 "/accounts",
                 "/tokens")) {
-            Matcher found = same.matcher(browser.get(path).body());
+            String page = browser.get(path).body();
+            assertThat(page.substring(page.indexOf("<main ")))
+                    .as(path)
+                    .doesNotContain("curl ", "rollcall nodes --", "rollcall doctor --");
+            Matcher found = apiMenu.matcher(page);
             assertThat(found.find()).as(path).isTrue();
             HttpResponse<String> json = browser.get(found.group(1).replace("&amp;", "&"));
             assertThat(json.statusCode()).as(path).isEqualTo(200);
@@ -176,24 +183,24 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
-    void assets_areKeptByTheirVersion() {
-        String page = fixture.stranger().get("/signin").body();
+    void assets_areCachedByVersion() {
+        String page = fixture.newBrowser().get("/signin").body();
         var path = Pattern.compile("/assets/[0-9a-f]{12}/console\\.css").matcher(page);
         assertThat(path.find()).isTrue();
 
-        HttpResponse<String> css = fixture.stranger().get(path.group());
+        HttpResponse<String> css = fixture.newBrowser().get(path.group());
         assertThat(css.statusCode()).isEqualTo(200);
         assertThat(css.headers().firstValue("Cache-Control")).hasValue("public, max-age=31536000, immutable");
-        assertThat(fixture.stranger().get("/assets/000000000000/console.css").statusCode())
+        assertThat(fixture.newBrowser().get("/assets/000000000000/console.css").statusCode())
                 .isEqualTo(404);
     }
 
     @Test
-    void unknownAddresses_haveAPageAndAJsonBody() {
+    void unknownPaths_return404AsHtmlOrJson() {
         HttpResponse<String> page = browser.get("/namespaces/nobody");
         assertThat(page.statusCode()).isEqualTo(404);
-        assertThat(page.body()).contains("There is no such page", "There is no namespace of this name");
-        assertThat(browser.get("/nothing").body()).contains("There is no such page");
+        assertThat(page.body()).contains("Page not found", "Namespace not found");
+        assertThat(browser.get("/nothing").body()).contains("Page not found");
 
         HttpResponse<String> json = browser.get("/api/v1/namespaces/nobody/nodes");
         assertThat(json.statusCode()).isEqualTo(404);
@@ -212,28 +219,30 @@ class PagesTest extends ConsoleTest {
             Browser visitor = new Browser(fixture.certificates, console.port());
             visitor.signIn(fixture.password());
             for (String path : new String[] {"/namespaces/alpha", "/api/v1/namespaces/alpha"}) {
-                HttpResponse<String> answer = visitor.get(path);
-                assertThat(answer.statusCode()).isEqualTo(500);
-                assertThat(answer.body()).contains("log says what went wrong").doesNotContain("at io.", "Exception");
+                HttpResponse<String> response = visitor.get(path);
+                assertThat(response.statusCode()).isEqualTo(500);
+                assertThat(response.body())
+                        .contains("See the gateway log for details")
+                        .doesNotContain("at io.", "Exception");
             }
         }
     }
 
     @Test
-    void malformedRequest_learnsNothingOfTheServer() throws IOException {
+    void malformedRequest_revealsNoServerDetails() throws IOException {
         try (SSLSocket socket = (SSLSocket)
                 fixture.certificates.tls().getSocketFactory().createSocket("localhost", fixture.console.port())) {
             socket.getOutputStream()
                     .write("GET /%zz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(answer).startsWith("HTTP/1.1 400").doesNotContainIgnoringCase("jetty", "Exception", "at org.");
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(response).startsWith("HTTP/1.1 400").doesNotContainIgnoringCase("jetty", "Exception", "at org.");
         }
     }
 
     @Test
     void json_isTheSameStateInSnakeCase() throws IOException {
-        fixture.backend.found(
+        fixture.backend.putNamespace(
                 "alpha",
                 7,
                 List.of(
@@ -247,16 +256,16 @@ class PagesTest extends ConsoleTest {
         assertThat(all.get(0).get("nodes").get("suspected").asInt()).isEqualTo(1);
         assertThat(all.get(0).get("bootstrap").asText()).isEqualTo("confirmed");
 
-        JsonNode one = json("/api/v1/namespaces/alpha");
-        assertThat(one.get("revision").asLong()).isEqualTo(1);
-        assertThat(one.get("heartbeat_interval").asDouble()).isEqualTo(5.0);
-        assertThat(one.get("node_timeout").asDouble()).isEqualTo(15.0);
+        JsonNode namespace = json("/api/v1/namespaces/alpha");
+        assertThat(namespace.get("revision").asLong()).isEqualTo(1);
+        assertThat(namespace.get("heartbeat_interval").asDouble()).isEqualTo(5.0);
+        assertThat(namespace.get("node_timeout").asDouble()).isEqualTo(15.0);
 
         JsonNode node = json("/api/v1/namespaces/alpha/nodes").get("nodes").get(1);
         assertThat(node.get("node_id").asInt()).isEqualTo(2);
         assertThat(node.get("ip_address").asText()).isEqualTo("10.0.0.2");
         assertThat(node.get("status").asText()).isEqualTo("suspected");
-        assertThat(node.get("silence").asDouble()).isEqualTo(6.2);
+        assertThat(node.get("heartbeat_age").asDouble()).isEqualTo(6.2);
         assertThat(Instant.parse(node.get("last_seen").asText())).isBefore(Instant.now());
         assertThat(node.has("join_timestamp")).isTrue();
     }
@@ -267,8 +276,8 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
-    void rsaKeys_serveAsWell_andAWrongKeyIsRefusedInASentence() throws Exception {
-        Certificates rsa = Certificates.in(directory, "RSA");
+    void rsaKeys_areSupported_andAWrongKeyGivesAClearError() throws Exception {
+        Certificates rsa = Certificates.writeTo(directory, "RSA");
         try (AdminConsole console = AdminConsole.start(
                 new Settings("localhost", 0, rsa.chain(), rsa.key(), fixture.data),
                 store,
@@ -285,12 +294,12 @@ class PagesTest extends ConsoleTest {
         Settings empty = new Settings("localhost", 0, rsa.chain(), nothing, fixture.data);
         assertThatThrownBy(() -> AdminConsole.start(empty, store, fixture.backend, ConsoleAudit.NONE))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("holds no private key");
+                .hasMessageContaining("contains no private key");
     }
 
     @Test
-    void portInUse_isRefusedInASentence_andLeavesNothingBehind() {
-        int listeners = fixture.backend.listeners();
+    void portInUse_givesAClearError_andLeaksNoListener() {
+        int listeners = fixture.backend.listenerCount();
         Settings taken = new Settings(
                 "localhost",
                 fixture.console.port(),
@@ -300,12 +309,12 @@ class PagesTest extends ConsoleTest {
         assertThatThrownBy(() -> AdminConsole.start(taken, store, fixture.backend, ConsoleAudit.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on localhost:" + fixture.console.port());
-        assertThat(fixture.backend.listeners()).isEqualTo(listeners);
+        assertThat(fixture.backend.listenerCount()).isEqualTo(listeners);
     }
 
     private JsonNode json(String path) throws IOException {
-        HttpResponse<String> answer = browser.get(path);
-        assertThat(answer.statusCode()).isEqualTo(200);
-        return new ObjectMapper().readTree(answer.body());
+        HttpResponse<String> response = browser.get(path);
+        assertThat(response.statusCode()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body());
     }
 }

@@ -9,17 +9,17 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Who gets in, for how long, and what another site can make a browser do. */
+/** Tests password sign-in, session lifetimes, and the protection against cross-site requests. */
 class SignInTest extends ConsoleTest {
     @Test
-    void rightPassword_opensASessionInAGuardedCookie() throws IOException {
-        Browser browser = fixture.stranger();
-        HttpResponse<String> answer = browser.signIn(fixture.password());
+    void correctPassword_createsASession_withASecureCookie() throws IOException {
+        Browser browser = fixture.newBrowser();
+        HttpResponse<String> response = browser.signIn(fixture.password());
 
-        assertThat(answer.statusCode()).isEqualTo(303);
-        assertThat(answer.headers().firstValue("Location"))
-                .hasValueSatisfying(to -> assertThat(to).endsWith("/"));
-        assertThat(answer.headers().firstValue("Set-Cookie")).hasValueSatisfying(cookie -> assertThat(cookie)
+        assertThat(response.statusCode()).isEqualTo(303);
+        assertThat(response.headers().firstValue("Location"))
+                .hasValueSatisfying(location -> assertThat(location).endsWith("/"));
+        assertThat(response.headers().firstValue("Set-Cookie")).hasValueSatisfying(cookie -> assertThat(cookie)
                 .startsWith("__Host-rollcall=")
                 .containsIgnoringCase("; Secure")
                 .containsIgnoringCase("; HttpOnly")
@@ -31,10 +31,10 @@ class SignInTest extends ConsoleTest {
     }
 
     @Test
-    void wrongPasswordAndUnknownUser_areRefusedAlike() throws IOException {
-        HttpResponse<String> wrong = fixture.stranger().signIn("no-such-password");
+    void wrongPasswordAndUnknownUser_getTheSameResponse() throws IOException {
+        HttpResponse<String> wrong = fixture.newBrowser().signIn("no-such-password");
         HttpResponse<String> unknown =
-                fixture.stranger().post("/signin", Map.of("user", "root", "password", fixture.password()));
+                fixture.newBrowser().post("/signin", Map.of("user", "root", "password", fixture.password()));
 
         assertThat(wrong.statusCode()).isEqualTo(401);
         assertThat(wrong.body()).contains("User name or password is wrong.");
@@ -44,28 +44,29 @@ class SignInTest extends ConsoleTest {
     }
 
     @Test
-    void guessing_waitsLongerAndLonger_whateverHeadersSay() throws IOException {
+    void repeatedFailures_backOffExponentially_despiteForgedHeaders() throws IOException {
         for (int guess = 1; guess <= 5; guess++) {
             assertThat(guess(guess).statusCode()).isEqualTo(401);
         }
-        HttpResponse<String> held = guess(6);
-        assertThat(held.statusCode()).isEqualTo(429);
-        assertThat(held.headers().firstValue("Retry-After")).hasValue("2");
-        assertThat(held.body()).contains("Try again in 2 s.");
+        HttpResponse<String> throttled = guess(6);
+        assertThat(throttled.statusCode()).isEqualTo(429);
+        assertThat(throttled.headers().firstValue("Retry-After")).hasValue("2");
+        assertThat(throttled.body()).contains("Try again in 2 s.");
 
-        fixture.pass(Duration.ofSeconds(2));
+        fixture.advanceTime(Duration.ofSeconds(2));
         assertThat(guess(7).statusCode()).isEqualTo(401);
         assertThat(guess(8).headers().firstValue("Retry-After")).hasValue("4");
 
-        // The right password waits as well, or the limit would tell when it was guessed.
-        assertThat(fixture.stranger().signIn(fixture.password()).statusCode()).isEqualTo(429);
-        fixture.pass(Duration.ofSeconds(4));
-        assertThat(fixture.stranger().signIn(fixture.password()).statusCode()).isEqualTo(303);
+        // While the client is rate-limited, even the correct password gets 429. A different response would tell an
+        // attacker that a guess was correct.
+        assertThat(fixture.newBrowser().signIn(fixture.password()).statusCode()).isEqualTo(429);
+        fixture.advanceTime(Duration.ofSeconds(4));
+        assertThat(fixture.newBrowser().signIn(fixture.password()).statusCode()).isEqualTo(303);
         assertThat(guess(9).statusCode()).isEqualTo(401);
     }
 
     private HttpResponse<String> guess(int number) {
-        return fixture.stranger()
+        return fixture.newBrowser()
                 .signIn("guess-" + number, "Sec-Fetch-Site", "same-origin", "X-Forwarded-For", "192.0.2." + number);
     }
 
@@ -76,19 +77,19 @@ class SignInTest extends ConsoleTest {
         assertThat(browser.signIn(fixture.password()).statusCode()).isEqualTo(303);
         assertThat(browser.cookie()).isNotEqualTo(before);
 
-        Browser thief = fixture.stranger();
+        Browser thief = fixture.newBrowser();
         thief.setCookie(before);
         assertThat(thief.get("/").statusCode()).isEqualTo(303);
     }
 
     @Test
-    void session_endsAfterHalfAnHourWithoutItsPerson_thoughThePageRefreshes() throws IOException {
+    void session_expiresAfter30IdleMinutes_despiteBackgroundRefreshes() throws IOException {
         Browser browser = fixture.signedIn();
-        fixture.pass(Duration.ofMinutes(29));
+        fixture.advanceTime(Duration.ofMinutes(29));
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
-        fixture.pass(Duration.ofMinutes(29));
+        fixture.advanceTime(Duration.ofMinutes(29));
         assertThat(browser.get("/", "HX-Request", "true").statusCode()).isEqualTo(200);
-        fixture.pass(Duration.ofMinutes(2));
+        fixture.advanceTime(Duration.ofMinutes(2));
 
         HttpResponse<String> fragment = browser.get("/", "HX-Request", "true");
         assertThat(fragment.statusCode()).isEqualTo(401);
@@ -97,13 +98,13 @@ class SignInTest extends ConsoleTest {
     }
 
     @Test
-    void session_endsAfterTwelveHours_howeverBusy() throws IOException {
+    void session_expiresAfterTwelveHours_evenIfActive() throws IOException {
         Browser browser = fixture.signedIn();
         for (int quarter = 0; quarter < 47; quarter++) {
-            fixture.pass(Duration.ofMinutes(15));
+            fixture.advanceTime(Duration.ofMinutes(15));
             assertThat(browser.get("/api/v1/namespaces").statusCode()).isEqualTo(200);
         }
-        fixture.pass(Duration.ofMinutes(16));
+        fixture.advanceTime(Duration.ofMinutes(16));
         assertThat(browser.get("/").statusCode()).isEqualTo(303);
     }
 
@@ -116,7 +117,7 @@ class SignInTest extends ConsoleTest {
             String csrf = browser.csrf();
             assertThat(browser.post("/signout", Map.of("csrf", csrf)).statusCode())
                     .isEqualTo(303);
-            await().until(stream::ended);
+            await().until(stream::isClosed);
 
             browser.setCookie(session);
             assertThat(browser.get("/").statusCode()).isEqualTo(303);
@@ -124,11 +125,11 @@ class SignInTest extends ConsoleTest {
     }
 
     @Test
-    void requestsOfOtherSites_changeNothing() throws IOException {
+    void crossSiteRequests_areRefused() throws IOException {
         Browser browser = fixture.signedIn();
         String csrf = browser.csrf();
         Map<String, String> form = Map.of("csrf", csrf);
-        String own = "https://localhost:" + fixture.console.port();
+        String ownOrigin = "https://localhost:" + fixture.console.port();
 
         assertThat(browser.post("/signout", form, "Sec-Fetch-Site", "cross-site")
                         .statusCode())
@@ -143,37 +144,40 @@ class SignInTest extends ConsoleTest {
         assertThat(browser.post("/signout", Map.of()).statusCode()).isEqualTo(403);
         assertThat(browser.post("/signout", Map.of("csrf", "x".repeat(43))).statusCode())
                 .isEqualTo(403);
-        assertThat(fixture.stranger()
+        assertThat(fixture.newBrowser()
                         .signIn(fixture.password(), "Sec-Fetch-Site", "cross-site")
                         .statusCode())
                 .isEqualTo(403);
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
 
-        assertThat(browser.post("/signout", form, "Origin", own).statusCode()).isEqualTo(303);
+        assertThat(browser.post("/signout", form, "Origin", ownOrigin).statusCode())
+                .isEqualTo(303);
     }
 
     @Test
-    void strangers_areLedToTheSignInPage_orTold401() {
-        Browser stranger = fixture.stranger();
+    void unauthenticatedRequests_areRedirectedToSignIn_orGet401() {
+        Browser anonymous = fixture.newBrowser();
 
-        HttpResponse<String> page = stranger.get("/namespaces/alpha");
+        HttpResponse<String> page = anonymous.get("/namespaces/alpha");
         assertThat(page.statusCode()).isEqualTo(303);
         assertThat(page.headers().firstValue("Location"))
-                .hasValueSatisfying(to -> assertThat(to).endsWith("/signin?next=%2Fnamespaces%2Falpha"));
-        assertThat(stranger.get("/signin?next=/namespaces/alpha").body())
+                .hasValueSatisfying(location -> assertThat(location).endsWith("/signin?next=%2Fnamespaces%2Falpha"));
+        assertThat(anonymous.get("/signin?next=/namespaces/alpha").body())
                 .contains("name=\"next\" value=\"/namespaces/alpha\"");
-        assertThat(stranger.get("/events?kind=refusal&namespace=alpha")
+        assertThat(anonymous
+                        .get("/events?kind=refusal&namespace=alpha")
                         .headers()
                         .firstValue("Location"))
-                .as("with its filter")
-                .hasValueSatisfying(
-                        to -> assertThat(to).endsWith("/signin?next=%2Fevents%3Fkind%3Drefusal%26namespace%3Dalpha"));
-        assertThat(stranger.get("/signin?next=%2Fevents%3Fkind%3Drefusal%26namespace%3Dalpha")
+                .as("the redirect preserves the query")
+                .hasValueSatisfying(location ->
+                        assertThat(location).endsWith("/signin?next=%2Fevents%3Fkind%3Drefusal%26namespace%3Dalpha"));
+        assertThat(anonymous
+                        .get("/signin?next=%2Fevents%3Fkind%3Drefusal%26namespace%3Dalpha")
                         .body())
                 .contains("value=\"/events?kind=refusal&amp;namespace=alpha\"");
 
         for (String path : new String[] {"/api/v1/namespaces", "/api/v1/events", "/api/v1/nothing"}) {
-            HttpResponse<String> json = stranger.get(path);
+            HttpResponse<String> json = anonymous.get(path);
             assertThat(json.statusCode()).isEqualTo(401);
             assertThat(json.headers().firstValue("Content-Type"))
                     .hasValueSatisfying(type -> assertThat(type).startsWith("application/json"));
@@ -191,11 +195,11 @@ class SignInTest extends ConsoleTest {
             "/a\r\nX: y",
             "/api/v1/events"
         }) {
-            HttpResponse<String> answer = fixture.stranger()
+            HttpResponse<String> response = fixture.newBrowser()
                     .post("/signin", Map.of("user", "admin", "password", fixture.password(), "next", evil));
-            assertThat(answer.statusCode()).isEqualTo(303);
-            assertThat(answer.headers().firstValue("Location"))
-                    .hasValueSatisfying(to -> assertThat(to).matches("(https://localhost:\\d+)?/"));
+            assertThat(response.statusCode()).isEqualTo(303);
+            assertThat(response.headers().firstValue("Location"))
+                    .hasValueSatisfying(location -> assertThat(location).matches("(https://localhost:\\d+)?/"));
         }
     }
 
@@ -204,44 +208,46 @@ class SignInTest extends ConsoleTest {
         String old = fixture.password();
         Browser other = fixture.signedIn();
         Browser browser = fixture.signedIn();
-        String fresh = "correct horse battery";
+        String newPassword = "correct horse battery";
 
-        assertThat(change(browser, "wrong-password", fresh, fresh)).contains("The current password is wrong.");
-        assertThat(change(browser, old, "short", "short")).contains("12 to 200 characters");
-        assertThat(change(browser, old, fresh, fresh + "!")).contains("The two new passwords differ.");
-        assertThat(change(browser, old, fresh, fresh)).isEmpty();
+        assertThat(changePassword(browser, "wrong-password", newPassword, newPassword))
+                .contains("The current password is wrong.");
+        assertThat(changePassword(browser, old, "short", "short")).contains("12 to 200 characters");
+        assertThat(changePassword(browser, old, newPassword, newPassword + "!"))
+                .contains("The new passwords do not match.");
+        assertThat(changePassword(browser, old, newPassword, newPassword)).isEmpty();
 
-        assertThat(store.content()).contains("$argon2id$v=19$m=19456,t=2,p=1$").doesNotContain(fresh);
+        assertThat(store.content()).contains("$argon2id$v=19$m=19456,t=2,p=1$").doesNotContain(newPassword);
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
         assertThat(other.get("/").statusCode()).isEqualTo(303);
-        assertThat(fixture.stranger().signIn(old).statusCode()).isEqualTo(401);
+        assertThat(fixture.newBrowser().signIn(old).statusCode()).isEqualTo(401);
 
         restart();
-        assertThat(fixture.stranger().signIn(fresh).statusCode()).isEqualTo(303);
+        assertThat(fixture.newBrowser().signIn(newPassword).statusCode()).isEqualTo(303);
     }
 
     @Test
-    void session_outlivesARestart_withItsTime_andNoCookieIsStored() throws Exception {
+    void session_survivesARestart_withItsIdleTime_andTheCookieIsNotStored() throws Exception {
         Browser browser = fixture.signedIn();
-        Browser left = fixture.signedIn();
-        assertThat(left.post("/signout", Map.of("csrf", left.csrf())).statusCode())
+        Browser signedOut = fixture.signedIn();
+        assertThat(signedOut.post("/signout", Map.of("csrf", signedOut.csrf())).statusCode())
                 .isEqualTo(303);
         String cookie = browser.cookie();
         assertThat(store.content()).doesNotContain(cookie);
 
-        fixture.pass(Duration.ofMinutes(20));
+        fixture.advanceTime(Duration.ofMinutes(20));
         restart();
-        assertThat(returning(cookie).get("/").statusCode()).isEqualTo(200);
-        assertThat(returning(left.cookie()).get("/").statusCode()).isEqualTo(303);
+        assertThat(browserWithCookie(cookie).get("/").statusCode()).isEqualTo(200);
+        assertThat(browserWithCookie(signedOut.cookie()).get("/").statusCode()).isEqualTo(303);
 
-        fixture.pass(Duration.ofMinutes(31));
+        fixture.advanceTime(Duration.ofMinutes(31));
         restart();
-        assertThat(returning(cookie).get("/").statusCode()).isEqualTo(303);
+        assertThat(browserWithCookie(cookie).get("/").statusCode()).isEqualTo(303);
     }
 
     @Test
-    void withoutRoomInTheStore_administratorsStillGetIn_untilTheRestart() throws Exception {
-        store.fail(true);
+    void unwritableStore_stillAllowsSignIn_butTheSessionIsLostOnRestart() throws Exception {
+        store.setFailing(true);
         Browser browser = fixture.signedIn();
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
         HttpResponse<String> change = browser.post(
@@ -256,19 +262,19 @@ class SignInTest extends ConsoleTest {
                         "new_password_again",
                         "correct horse battery"));
         assertThat(change.statusCode()).isEqualTo(503);
-        assertThat(change.body()).contains("Nothing was changed").doesNotContain("no room");
-        store.fail(false);
+        assertThat(change.body()).contains("Nothing was changed").doesNotContain("disk full");
+        store.setFailing(false);
         restart();
-        assertThat(returning(browser.cookie()).get("/").statusCode()).isEqualTo(303);
+        assertThat(browserWithCookie(browser.cookie()).get("/").statusCode()).isEqualTo(303);
         assertThat(fixture.signedIn().get("/").statusCode()).isEqualTo(200);
     }
 
     @Test
-    void whoSignsInAgainAndAgain_endsTheirOwnSessionsAlone() throws Exception {
+    void repeatedSignIns_evictOnlyTheSameUsersSessions() throws Exception {
         Browser anna = fixture.signedIn("anna", "viewer", "alpha");
         Browser first = fixture.signedIn();
         Browser second = fixture.signedIn();
-        fixture.pass(Duration.ofMinutes(2));
+        fixture.advanceTime(Duration.ofMinutes(2));
         assertThat(second.get("/").statusCode()).isEqualTo(200);
         for (int more = 0; more < 19; more++) {
             fixture.signedIn();
@@ -278,14 +284,14 @@ class SignInTest extends ConsoleTest {
         assertThat(anna.get("/").statusCode()).isEqualTo(200);
     }
 
-    private Browser returning(String cookie) {
-        Browser browser = fixture.stranger();
+    private Browser browserWithCookie(String cookie) {
+        Browser browser = fixture.newBrowser();
         browser.setCookie(cookie);
         return browser;
     }
 
-    private static String change(Browser browser, String current, String fresh, String again) {
-        HttpResponse<String> answer = browser.post(
+    private static String changePassword(Browser browser, String current, String newPassword, String confirmation) {
+        HttpResponse<String> response = browser.post(
                 "/account",
                 Map.of(
                         "csrf",
@@ -293,10 +299,10 @@ class SignInTest extends ConsoleTest {
                         "password",
                         current,
                         "new_password",
-                        fresh,
+                        newPassword,
                         "new_password_again",
-                        again));
-        assertThat(answer.statusCode()).isIn(303, 422);
-        return answer.statusCode() == 303 ? "" : answer.body();
+                        confirmation));
+        assertThat(response.statusCode()).isIn(303, 422);
+        return response.statusCode() == 303 ? "" : response.body();
     }
 }

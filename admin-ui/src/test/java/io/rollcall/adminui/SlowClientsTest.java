@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No thread of the console's server waits for a client. There are more slow clients than threads, and the clock stands
- * still, so no deadline can free a thread. SlowStrangersIT measures the same with a whole gateway in real time.
+ * Tests that no server thread blocks on a slow client. The tests use more slow clients than the server has threads, and
+ * freeze the clock so that no timeout can free a blocked thread. A separate system test checks the same behavior
+ * against a complete gateway with a real clock.
  */
 class SlowClientsTest {
     private static final int THREADS = 10;
@@ -38,7 +39,7 @@ class SlowClientsTest {
     private static final String INCOMPLETE_POST =
             "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + MAX_BODY + "\r\n";
 
-    // RFC 9113, section 6.
+    // HTTP/2 frame types, flags and settings (RFC 9113, section 6).
     private static final int DATA = 0;
     private static final int HEADERS = 1;
     private static final int SETTINGS = 4;
@@ -46,7 +47,7 @@ class SlowClientsTest {
     private static final int END_HEADERS = 4;
     private static final String ZERO_WINDOW = "\0\4\0\0\0\0";
 
-    // RFC 7541, appendix A: the method, then "https", "/" and the authority.
+    // Each constant below is an HPACK-encoded header block (RFC 7541, appendix A) for a request to https://localhost/.
     private static final String GET = "\u0082\u0087\u0084\1\11localhost";
     private static final String POST = "\u0083\u0087\u0084\1\11localhost";
 
@@ -58,23 +59,23 @@ class SlowClientsTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        certificates = Certificates.in(directory, "EC");
+        certificates = Certificates.writeTo(directory, "EC");
         SslContextFactory.Server tls = HttpsConnector.tls(PemIdentity.read(certificates.chain(), certificates.key()));
         server = Javalin.create(config -> {
                     HttpsServer.configure(
-                            config, "localhost", 0, tls, MAX_BODY, ClientLimits.standard(), ticker, () -> "");
+                            config, "localhost", 0, tls, MAX_BODY, ClientLimits.defaults(), ticker, () -> "");
                     config.jetty.threadPool = new QueuedThreadPool(THREADS, THREADS);
                     config.routes.post("/", ctx -> ctx.result(ctx.body()));
                     config.routes.get("/", ctx -> {
                         handled.incrementAndGet();
-                        ctx.result("x".repeat(HttpsServer.LONGEST_GATHERED));
+                        ctx.result("x".repeat(HttpsServer.MAX_BUFFERED_RESPONSE_BYTES));
                     });
                 })
                 .start();
         assertThat(server.jettyServer().server().getThreadPool())
                 .isInstanceOfSatisfying(QueuedThreadPool.class, pool -> assertThat(pool.getMaxThreads())
                         .isEqualTo(THREADS));
-        // Jetty's idle timeout follows the real clock, and would also free blocked threads.
+        // Disable Jetty's idle timeout. It uses the real clock, so it could free a blocked thread and hide a failure.
         ((ServerConnector) server.jettyServer().server().getConnectors()[0]).setIdleTimeout(0);
     }
 
@@ -87,7 +88,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void silentSocketsAndIncompleteBodies_blockNoThread() throws IOException {
+    void idleSocketsAndIncompleteBodies_blockNoThread() throws IOException {
         for (int i = 0; i < CLIENTS; i++) {
             connect();
             beginPost();
@@ -108,7 +109,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void responsesThatNobodyReads_blockNoThread() throws IOException {
+    void unreadResponses_blockNoThread() throws IOException {
         Socket socket = connectHttp2(ZERO_WINDOW);
         for (int stream = 1; stream < 2 * CLIENTS; stream += 2) {
             sendFrame(socket, HEADERS, END_HEADERS | END_STREAM, stream, GET);
@@ -120,7 +121,7 @@ class SlowClientsTest {
     @Test
     void aSlowBody_isDisconnectedAtItsDeadline_althoughBytesStillArrive() throws IOException {
         Socket socket = beginPost();
-        ticker.advance(ClientLimits.standard().body());
+        ticker.advance(ClientLimits.defaults().bodyTimeout());
         send(socket, "x");
         assertAnotherClientIsServed();
         ticker.advance(Duration.ofSeconds(1));
@@ -128,13 +129,13 @@ class SlowClientsTest {
     }
 
     private void assertAnotherClientIsServed() throws IOException {
-        assertThat(new RawBrowser(certificates, server.port())
+        assertThat(new RawHttpClient(certificates, server.port())
                         .request("GET", "/")
                         .status())
                 .isEqualTo(200);
     }
 
-    /** Returns when the server has begun to read a body that never arrives in full. */
+    /** Starts a POST whose body never completes, and returns once the server has begun to read the body. */
     private Socket beginPost() throws IOException {
         Socket socket = connectTls("http/1.1");
         send(socket, INCOMPLETE_POST + "Expect: 100-continue\r\n\r\n");

@@ -10,60 +10,60 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two gateways over one store. */
+/** Tests two {@link StoredRecords} instances that share one store, as the gateways of a gateway cluster do. */
 class StoredRecordsTest {
-    private final RememberingStore store = new RememberingStore();
-    private final List<String> heard = new ArrayList<>();
-    private StoredRecords<Word> here;
-    private StoredRecords<Word> there;
+    private final FakeConsoleStore store = new FakeConsoleStore();
+    private final List<String> notifications = new ArrayList<>();
+    private StoredRecords<Word> local;
+    private StoredRecords<Word> remote;
 
     record Word(String text) {}
 
     @BeforeEach
     void open() throws IOException {
-        here = new StoredRecords<>(store, Kind.ACCOUNT, Word.class);
-        there = new StoredRecords<>(store, Kind.ACCOUNT, Word.class, word -> heard.add(word.text()));
+        local = new StoredRecords<>(store, Kind.ACCOUNT, Word.class);
+        remote = new StoredRecords<>(store, Kind.ACCOUNT, Word.class, word -> notifications.add(word.text()));
     }
 
     @Test
-    void whatOneGatewayChanges_theOtherShows() throws Exception {
-        here.put("a", new Word("first"));
-        assertThat(there.get("a")).isEmpty();
-        store.report();
-        assertThat(there.get("a")).hasValue(new Word("first"));
+    void changeAtOneGateway_becomesVisibleAtTheOther() throws Exception {
+        local.put("a", new Word("first"));
+        assertThat(remote.get("a")).isEmpty();
+        store.notifyListeners();
+        assertThat(remote.get("a")).hasValue(new Word("first"));
 
-        here.remove("a");
-        store.report();
-        assertThat(there.get("a")).isEmpty();
-        assertThat(heard).containsExactly("first", "first");
+        local.remove("a");
+        store.notifyListeners();
+        assertThat(remote.get("a")).isEmpty();
+        assertThat(notifications).containsExactly("first", "first");
     }
 
-    /** Planted bug: reported changes of a record that is known are ignored. */
+    /** Verifies that a change notification from the store overwrites a record that a gateway already has in memory. */
     @Test
-    void whoWroteLast_counts_onBoth() throws Exception {
-        there.put("a", new Word("theirs"));
-        here.put("a", new Word("ours"));
-        store.report();
-        assertThat(here.get("a")).hasValue(new Word("ours"));
-        assertThat(there.get("a")).hasValue(new Word("ours"));
+    void lastWrite_winsAtBothGateways() throws Exception {
+        remote.put("a", new Word("theirs"));
+        local.put("a", new Word("ours"));
+        store.notifyListeners();
+        assertThat(local.get("a")).hasValue(new Word("ours"));
+        assertThat(remote.get("a")).hasValue(new Word("ours"));
     }
 
     @Test
-    void aChangeThatCannotBeRead_leavesTheRecordAsItWas() throws Exception {
-        here.put("a", new Word("good"));
+    void unreadableChange_leavesTheRecordUnchanged() throws Exception {
+        local.put("a", new Word("good"));
         store.put(Kind.ACCOUNT, "a", "{\"text\": ");
-        store.report();
-        assertThat(here.get("a")).hasValue(new Word("good"));
+        store.notifyListeners();
+        assertThat(local.get("a")).hasValue(new Word("good"));
         assertThatThrownBy(() -> new StoredRecords<>(store, Kind.ACCOUNT, Word.class))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("ACCOUNT 'a' is damaged");
+                .hasMessageContaining("ACCOUNT record 'a' is damaged");
     }
 
     @Test
-    void whatCannotBeStored_isNotShown_andNobodyHears() {
-        store.fail(true);
-        assertThatThrownBy(() -> there.put("a", new Word("lost"))).isInstanceOf(IOException.class);
-        assertThat(there.get("a")).isEmpty();
-        assertThat(heard).isEmpty();
+    void failedWrite_isNotVisible_andNotifiesNoListener() {
+        store.setFailing(true);
+        assertThatThrownBy(() -> remote.put("a", new Word("lost"))).isInstanceOf(IOException.class);
+        assertThat(remote.get("a")).isEmpty();
+        assertThat(notifications).isEmpty();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
@@ -20,85 +20,90 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * I1: one tenant's administrator, on every route, beside another tenant. Everything of the other has a mark, and no
- * answer may contain it.
+ * Tests tenant isolation (guarantee I1). The test sets up two tenants and puts a marker string in all of the second
+ * tenant's data. The test then requests every route as the first tenant's administrator, and verifies that no response
+ * contains the marker.
  */
 class TenantIsolationTest extends ConsoleTest {
     private static final String OTHER = "tenant-marked";
-    private static final String MARK = "marked";
-    /** So long that no hash and no time contains it by chance, as some did 777. */
+    private static final String MARKER = "marked";
+    /** A node ID that is long enough not to appear by chance in a hash or timestamp. */
     private static final int NODE = 777_000_777;
 
-    private static final Attention TROUBLE =
-            new Attention(Severity.PROBLEM, "a marked fact", Instant.now(), "a marked consequence", "a marked remedy");
+    private static final Issue ISSUE =
+            new Issue(Severity.PROBLEM, "a marked fact", Instant.now(), "a marked consequence", "a marked remedy");
 
-    /** They are of the person who asks, or of nobody. */
-    private static final Set<String> NOT_ASKED = Set.of("/assets/{version}/{name}", "/signin", "/signout");
+    /** Routes that are skipped because they serve no tenant data. */
+    private static final Set<String> SKIPPED_ROUTES = Set.of("/assets/{version}/{name}", "/signin", "/signout");
 
-    private Browser all;
-    private Browser own;
+    private Browser globalAdmin;
+    private Browser tenantAdmin;
 
     @BeforeEach
-    void twoTenants() throws Exception {
-        fixture.backend.unannounced(() -> {
-            fixture.backend.found("alpha", 1, List.of(FakeBackend.leader(1)));
-            fixture.backend.found(
+    void createTwoTenants() throws Exception {
+        fixture.backend.withoutNotifying(() -> {
+            fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+            fixture.backend.putNamespace(
                     OTHER,
                     999,
-                    List.of(FakeBackend.node(NODE, NodeState.ACTIVE, Duration.ZERO, Map.of(MARK, MARK))),
-                    TROUBLE);
-            fixture.backend.needsAttention(TROUBLE);
+                    List.of(FakeBackend.node(NODE, NodeState.ACTIVE, Duration.ZERO, Map.of(MARKER, MARKER))),
+                    ISSUE);
+            fixture.backend.setGatewayIssues(ISSUE);
         });
-        Happenings.fill(fixture.backend.reports(), OTHER);
-        Actor marked = new Actor(MARK, "");
-        fixture.backend.admission().block(marked, new MemberCertificate(OTHER + "/node/777", "777"), MARK);
-        fixture.backend.admission().changeQuota(marked, OTHER, "quota-nodes", "777", MARK);
-        // Of the own tenant's record, but not where its author sat.
+        SampleEvents.fill(fixture.backend.reports(), OTHER);
+        Actor marked = new Actor(MARKER, "");
+        fixture.backend.admission().block(marked, new MemberCertificate(OTHER + "/node/777", "777"), MARKER);
+        fixture.backend.admission().changeQuota(marked, OTHER, "quota-nodes", "777", MARKER);
+        // Tenant alpha may see the event below, which belongs to alpha's namespace. However, alpha must not see the IP
+        // address of the console user who caused the event, so the test puts the marker string in that address.
         fixture.backend
                 .reports()
-                .happened
+                .recordedEvents
                 .add(new GatewayEvent(
                         70,
                         Instant.now(),
                         EventKind.CONSOLE,
                         "alpha",
+                        "A quota was changed",
                         List.of("a quota was changed"),
                         "console/admin",
-                        "10.0.0.1 " + MARK,
+                        "10.0.0.1 " + MARKER,
                         "",
                         "change-quota",
                         "",
                         "",
                         "",
                         OptionalInt.empty()));
-        all = fixture.signedIn();
-        own = fixture.signedIn("anna", "administrator", "alpha");
+        globalAdmin = fixture.signedIn();
+        tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");
     }
 
     @Test
-    void i1_noRoute_tellsOneTenantsAdministratorOfAnother() throws Exception {
+    void i1_noRoute_leaksDataOfAnotherTenant() throws Exception {
         for (String route : fixture.console.paths()) {
-            if (NOT_ASKED.contains(route) || route.contains("*")) {
+            if (SKIPPED_ROUTES.contains(route) || route.contains("*")) {
                 continue;
             }
             for (String namespace : List.of(OTHER, "alpha")) {
                 String path = route.replaceAll("\\{name}", namespace)
-                        .replaceAll("\\{line}", "4") // another tenant's event
+                        .replaceAll("\\{line}", "4") // Audit log line 4 belongs to the other tenant.
                         .replaceAll("\\{\\w+}", Integer.toString(NODE));
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
-                    answer(all, path, headers); // may be shared with those who see as much, and with nobody else
-                    String content = answer(own, path, headers).replace(path, "");
-                    assertThat(content).as(path).doesNotContain(MARK, Integer.toString(NODE));
+                    // Fill the page cache as the global administrator first. The tenant must not be served that cached
+                    // page.
+                    fetch(globalAdmin, path, headers);
+                    String content = fetch(tenantAdmin, path, headers).replace(path, "");
+                    assertThat(content).as(path).doesNotContain(MARKER, Integer.toString(NODE));
                 }
             }
         }
     }
 
-    /** The whole answer, or of a stream what came until it signalled a change. */
-    private String answer(Browser browser, String path, String... headers) throws Exception {
+    /** Returns the whole response body or, for an event stream, the lines up to the first change event. */
+    private String fetch(Browser browser, String path, String... headers) throws Exception {
         try (Browser.Stream stream = browser.events(path, headers)) {
             if (!stream.header("Content-Type").startsWith("text/event-stream")) {
-                return stream.whole();
+                return stream.awaitBody();
             }
             await().until(() -> stream.lines().contains("event: hello"));
             fixture.backend.change(OTHER, nodes -> nodes);
@@ -113,31 +118,36 @@ class TenantIsolationTest extends ConsoleTest {
     }
 
     @Test
-    void i1_anothersNamespace_isAnsweredLikeOneThatDoesNotExist() {
+    void i1_anotherTenantsNamespace_appearsNotToExist() {
         for (String path : List.of(
                 "/namespaces/%s",
                 "/api/v1/namespaces/%s", "/api/v1/namespaces/%s/nodes", "/api/v1/namespaces/%s/events")) {
-            var hidden = own.get(path.formatted(OTHER));
-            var missing = own.get(path.formatted("nobody"));
+            var hidden = tenantAdmin.get(path.formatted(OTHER));
+            var missing = tenantAdmin.get(path.formatted("nobody"));
             assertThat(hidden.statusCode()).as(path).isEqualTo(404);
             assertThat(hidden.body().replace(OTHER, "nobody")).as(path).isEqualTo(missing.body());
         }
     }
 
     @Test
-    void i1_countsAndRevisions_areOfWhatIsSeen() throws Exception {
-        long mine = fixture.backend.namespace("alpha").orElseThrow().summary().revision();
-        assertThat(own.get("/").body())
-                .contains("data-revision=\"" + mine + "\"", "data-testid=\"nodes\">1<", "data-testid=\"namespaces\">1<")
-                .contains("No problem is known");
-        try (Browser.Stream stream = own.events("/api/v1/events")) {
-            await().until(() -> stream.lines().contains("data: {\"revision\":" + mine + "}"));
+    void i1_countsAndRevisions_coverOnlyVisibleNamespaces() throws Exception {
+        long ownRevision =
+                fixture.backend.namespace("alpha").orElseThrow().summary().revision();
+        assertThat(tenantAdmin.get("/").body())
+                .contains(
+                        "data-revision=\"" + ownRevision + "\"",
+                        "data-testid=\"nodes\">1<",
+                        "data-testid=\"namespaces\">1<")
+                .contains("No issues.");
+        try (Browser.Stream stream = tenantAdmin.events("/api/v1/events")) {
+            await().until(() -> stream.lines().contains("data: {\"revision\":" + ownRevision + "}"));
             fixture.backend.change(OTHER, nodes -> nodes);
-            fixture.backend.needsAttention();
+            fixture.backend.setGatewayIssues();
             fixture.backend.change("alpha", nodes -> nodes);
             awaitChange(stream);
             assertThat(stream.lines()).filteredOn("event: changed"::equals).hasSize(1);
-            assertThat(stream.lines()).contains("data: {\"namespaces\":[\"alpha\"],\"revision\":" + (mine + 1) + "}");
+            assertThat(stream.lines())
+                    .contains("data: {\"namespaces\":[\"alpha\"],\"revision\":" + (ownRevision + 1) + "}");
         }
     }
 }

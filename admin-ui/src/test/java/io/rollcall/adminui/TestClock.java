@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** The time of the machine, and as much more as a test lets pass. */
+/** The system clock plus an offset that a test can advance. */
 final class TestClock extends Clock {
-    private volatile Duration passed = Duration.ZERO;
+    private volatile Duration offset = Duration.ZERO;
 
     void advance(Duration time) {
-        passed = passed.plus(time);
+        offset = offset.plus(time);
     }
 
     @Override
     public Instant instant() {
-        return Instant.now().plus(passed);
+        return Instant.now().plus(offset);
     }
 
     @Override
@@ -26,6 +26,6 @@ final class TestClock extends Clock {
 
     @Override
     public Clock withZone(ZoneId zone) {
-        throw new UnsupportedOperationException("the console formats in UTC alone");
+        throw new UnsupportedOperationException("the console uses only UTC");
     }
 }

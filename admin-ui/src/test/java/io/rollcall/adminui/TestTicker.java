@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A monotonic clock that a test moves. Thread-safe. */
+/** A monotonic clock that advances only when a test advances it. Thread-safe. */
 public final class TestTicker implements Ticker {
     private final AtomicLong nanos = new AtomicLong();
 
@@ -13,7 +13,7 @@ public final class TestTicker implements Ticker {
         return nanos.get();
     }
 
-    public void advance(Duration by) {
-        nanos.addAndGet(by.toNanos());
+    public void advance(Duration duration) {
+        nanos.addAndGet(duration.toNanos());
     }
 }

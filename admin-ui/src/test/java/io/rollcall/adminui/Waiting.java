@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Awaitility with a timeout that a slow machine does not reach. */
+/** Configures Awaitility with a timeout that is generous enough for slow machines. */
 final class Waiting {
-    /** It only detects a hang, and is never a speed limit. */
+    /** This timeout exists to detect hangs, not to assert performance. */
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private Waiting() {}

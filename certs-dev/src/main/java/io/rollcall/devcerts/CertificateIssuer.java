@@ -8,14 +8,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * A CA. Unless the {@link CertificateSpec} sets a validity, a certificate is valid from a minute ago (clocks differ)
- * for 30 days, but never longer than the CA's own. Thread-safe.
+ * A certificate authority (CA). Unless the {@link CertificateSpec} sets a validity period, an issued certificate is
+ * valid for 30 days, but never beyond the expiry of the CA. The default validity period starts one minute in the past
+ * to allow for clock skew. Thread-safe.
  */
 public final class CertificateIssuer {
     /** The default lifetime of certificates and tokens. */
     public static final Duration LIFETIME = Duration.ofDays(30);
 
-    private static final Duration BACKDATED = Duration.ofMinutes(1);
+    private static final Duration BACKDATE = Duration.ofMinutes(1);
 
     private final Credential authority;
     private final Clock clock;
@@ -25,12 +26,12 @@ public final class CertificateIssuer {
         this.clock = clock;
     }
 
-    /** Returns the CA with this certificate and key, for example an intermediate CA. */
+    /** Returns an issuer for an existing CA, such as an intermediate CA, given its certificate and private key. */
     public static CertificateIssuer of(Credential authority, Clock clock) {
         return new CertificateIssuer(authority, clock);
     }
 
-    /** Creates a self-signed CA; {@link CertificateSpec#authority} is the usual spec. */
+    /** Creates a self-signed CA. The spec usually comes from {@link CertificateSpec#authority}. */
     public static CertificateIssuer selfSigned(CertificateSpec spec, Clock clock) {
         KeyPair keys = spec.keys == null ? Keys.generate() : spec.keys;
         Validity validity = Validity.of(spec, clock, Instant.MAX);
@@ -39,12 +40,12 @@ public final class CertificateIssuer {
         return new CertificateIssuer(new Credential(keys.getPrivate(), certificate), clock);
     }
 
-    /** Returns the CA's certificate, for a trust bundle. */
+    /** Returns the CA's own certificate, which is the certificate to put in a trust bundle. */
     public X509Certificate authority() {
         return authority.certificate();
     }
 
-    /** Issues a certificate for {@code spec}, with a new key unless the spec has one. */
+    /** Issues a certificate for {@code spec}. Generates a new key pair unless the spec provides one. */
     public Credential certificate(CertificateSpec spec) {
         KeyPair keys = spec.keys == null ? Keys.generate() : spec.keys;
         Validity validity = Validity.of(spec, clock, authority().getNotAfter().toInstant());
@@ -53,35 +54,43 @@ public final class CertificateIssuer {
         return new Credential(keys.getPrivate(), certificate);
     }
 
-    /** Returns a PEM CRL that revokes these certificates as of now; its next update is due when the CA expires. */
-    public String revocationList(X509Certificate... withdrawn) {
+    /**
+     * Returns a PEM-encoded certificate revocation list (CRL) that revokes the given certificates as of now. The CRL's
+     * {@code nextUpdate} field is set to the expiry time of the CA.
+     */
+    public String revocationList(X509Certificate... revoked) {
         return CertificateSigner.of(authority)
-                .revoke(now(clock), authority().getNotAfter().toInstant(), null, withdrawn);
+                .revoke(now(clock), authority().getNotAfter().toInstant(), null, revoked);
     }
 
-    /** As {@link #revocationList(X509Certificate...)}, with this CRL number. */
-    public String numberedRevocationList(long number, X509Certificate... withdrawn) {
+    /** Like {@link #revocationList(X509Certificate...)}, but also sets the CRL number. */
+    public String numberedRevocationList(long number, X509Certificate... revoked) {
         return CertificateSigner.of(authority)
-                .revoke(now(clock), authority().getNotAfter().toInstant(), number, withdrawn);
+                .revoke(now(clock), authority().getNotAfter().toInstant(), number, revoked);
     }
 
-    /** Returns the CA's certificate with its key, for example to use the CA as a member. */
+    /**
+     * Returns the CA's own certificate and private key. A test can use them, for example, to present a CA certificate
+     * as a client certificate.
+     */
     public Credential credential() {
         return authority;
     }
 
-    /** Returns the time in whole seconds, as used in certificates and tokens. */
+    /** Returns the current time truncated to seconds, which is the precision of certificates and tokens. */
     static Instant now(Clock clock) {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS);
     }
 
     private record Validity(Instant notBefore, Instant notAfter) {
-        static Validity of(CertificateSpec spec, Clock clock, Instant latest) {
+        static Validity of(CertificateSpec spec, Clock clock, Instant maxExpiry) {
             Instant now = now(clock);
-            Instant end = now.plus(LIFETIME);
+            Instant defaultExpiry = now.plus(LIFETIME);
             return new Validity(
-                    spec.notBefore == null ? now.minus(BACKDATED) : spec.notBefore,
-                    spec.notAfter != null ? spec.notAfter : end.isBefore(latest) ? end : latest);
+                    spec.notBefore == null ? now.minus(BACKDATE) : spec.notBefore,
+                    spec.notAfter != null
+                            ? spec.notAfter
+                            : defaultExpiry.isBefore(maxExpiry) ? defaultExpiry : maxExpiry);
         }
     }
 }

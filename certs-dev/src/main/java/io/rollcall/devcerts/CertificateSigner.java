@@ -35,11 +35,17 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a spec as DER (RFC 5280) and signs it, with ES256 unless the issuer's key is of another type. */
+/**
+ * Builds and signs X.509 certificates and revocation lists (RFC 5280). By default, the signature algorithm is chosen to
+ * match the type of the issuer's key.
+ */
 final class CertificateSigner {
     private static final SecureRandom RANDOM = new SecureRandom();
-    /** One for all: to make it takes longer than to sign. */
-    private static final Provider SIGNATURES = new BouncyCastleProvider();
+    /**
+     * All signers share one Bouncy Castle provider, because creating a provider takes longer than signing a
+     * certificate.
+     */
+    private static final Provider PROVIDER = new BouncyCastleProvider();
 
     private final X500Name issuer;
     private final PublicKey issuerKey;
@@ -67,18 +73,18 @@ final class CertificateSigner {
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 issuer, serial, Date.from(notBefore), Date.from(notAfter), new X500Name(spec.subject), subjectKey);
         try {
-            extend(builder, spec, subjectKey);
+            addExtensions(builder, spec, subjectKey);
             return new JcaX509CertificateConverter().getCertificate(builder.build(signer(spec.signature)));
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalArgumentException("This certificate cannot be made: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot create the certificate: " + e.getMessage(), e);
         }
     }
 
-    /** @param number the CRL number; null: none */
-    String revoke(Instant now, Instant next, @Nullable Long number, X509Certificate... withdrawn) {
+    /** Returns a PEM-encoded CRL. It has no CRL number extension if {@code number} is null. */
+    String revoke(Instant now, Instant nextUpdate, @Nullable Long number, X509Certificate... revoked) {
         X509v2CRLBuilder builder = new X509v2CRLBuilder(issuer, Date.from(now));
-        builder.setNextUpdate(Date.from(next));
-        for (X509Certificate certificate : withdrawn) {
+        builder.setNextUpdate(Date.from(nextUpdate));
+        for (X509Certificate certificate : revoked) {
             builder.addCRLEntry(certificate.getSerialNumber(), Date.from(now), CRLReason.unspecified);
         }
         try {
@@ -90,11 +96,11 @@ final class CertificateSigner {
             }
             return Pem.block("X509 CRL", builder.build(signer(null)).getEncoded());
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalArgumentException("This CRL cannot be made: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot create the CRL: " + e.getMessage(), e);
         }
     }
 
-    private void extend(X509v3CertificateBuilder builder, CertificateSpec spec, PublicKey subjectKey)
+    private void addExtensions(X509v3CertificateBuilder builder, CertificateSpec spec, PublicKey subjectKey)
             throws IOException, GeneralSecurityException {
         JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
         BasicConstraints constraints =
@@ -114,14 +120,14 @@ final class CertificateSigner {
             builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(ids));
         }
         if (!spec.permittedUris.isEmpty()) {
-            builder.addExtension(Extension.nameConstraints, true, new NameConstraints(permitted(spec), null));
+            builder.addExtension(Extension.nameConstraints, true, new NameConstraints(permittedSubtrees(spec), null));
         }
         if (!spec.names.isEmpty()) {
             builder.addExtension(Extension.subjectAlternativeName, false, names(spec));
         }
     }
 
-    private static GeneralSubtree[] permitted(CertificateSpec spec) {
+    private static GeneralSubtree[] permittedSubtrees(CertificateSpec spec) {
         return spec.permittedUris.stream()
                 .map(host -> new GeneralSubtree(new GeneralName(GeneralName.uniformResourceIdentifier, host)))
                 .toArray(GeneralSubtree[]::new);
@@ -131,16 +137,17 @@ final class CertificateSigner {
         return new GeneralNames(spec.names.toArray(GeneralName[]::new));
     }
 
-    private ContentSigner signer(@Nullable String asked) throws OperatorCreationException {
-        String algorithm = asked != null
-                ? asked
+    private ContentSigner signer(@Nullable String requested) throws OperatorCreationException {
+        String algorithm = requested != null
+                ? requested
                 : switch (key.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
                     case "RSASSA-PSS" -> "SHA256withRSAandMGF1";
                     case "EdDSA" -> "Ed25519";
                     default -> "SHA256withECDSA";
                 };
-        // The JDK uses another name for PSS.
-        return new JcaContentSignerBuilder(algorithm).setProvider(SIGNATURES).build(key);
+        // Sign with the Bouncy Castle provider, because the JDK's providers do not recognize the algorithm name
+        // "SHA256withRSAandMGF1".
+        return new JcaContentSignerBuilder(algorithm).setProvider(PROVIDER).build(key);
     }
 }

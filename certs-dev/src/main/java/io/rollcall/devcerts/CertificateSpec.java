@@ -10,12 +10,12 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a certificate to issue. Begin with {@link #client}, {@link #server} or {@link #authority} and change
- * it as needed; every method returns a changed copy. Nothing is validated: tests may request certificates that the
+ * Describes a certificate to issue. Start with {@link #client}, {@link #server} or {@link #authority} and adjust the
+ * result; every method returns a modified copy. Nothing is validated, so that tests can create certificates that the
  * gateway must refuse.
  *
  * <pre>{@code
- * issuer.certificate(alpha.nodeSpec(7).uri("spiffe://rollcall.dev/ns/beta/node/7"));   // two identities
+ * issuer.certificate(alpha.nodeSpec(7).uri("spiffe://rollcall.dev/ns/beta/node/7"));   // adds a second URI SAN
  * }</pre>
  */
 public final class CertificateSpec {
@@ -46,8 +46,11 @@ public final class CertificateSpec {
         }
     }
 
-    /** RFC 5280, ub-common-name: with its prefix, the longest namespace would not fit. */
-    private static final int LONGEST_COMMON_NAME = 64;
+    /**
+     * The maximum length of a common name (ub-common-name in RFC 5280). A CA's common name includes the namespace name,
+     * which can be long, so the common name is truncated to this length.
+     */
+    private static final int MAX_COMMON_NAME_LENGTH = 64;
 
     String subject;
     List<GeneralName> names = List.of();
@@ -76,30 +79,33 @@ public final class CertificateSpec {
         this.subject = subject;
     }
 
-    /** Returns the spec of a namespace member: a leaf for client authentication with one URI name. */
+    /**
+     * Returns a spec for the client certificate of a node or an operator. The certificate has the given URI as its only
+     * subject alternative name.
+     */
     public static CertificateSpec client(String subject, String uri) {
         return new CertificateSpec(subject).purposes(Purpose.CLIENT_AUTH).uri(uri);
     }
 
-    /** Returns the spec of a server on this machine: localhost, 127.0.0.1 and ::1. */
+    /** Returns the spec of a server certificate for localhost, 127.0.0.1 and ::1. */
     public static CertificateSpec server(String subject) {
         CertificateSpec leaf = new CertificateSpec(subject).purposes(Purpose.SERVER_AUTH);
         return leaf.host("localhost").address("127.0.0.1").address("::1");
     }
 
     /**
-     * Returns the spec of a development CA, marked as such in its subject, that signs only leaves. A long name is
-     * truncated.
+     * Returns a spec for a CA certificate that may sign only leaf certificates. The certificate's subject identifies a
+     * development CA and includes {@code name}, truncated if necessary.
      */
     public static CertificateSpec authority(String name) {
-        String common = "Rollcall development CA " + name;
+        String commonName = "Rollcall development CA " + name;
         return new CertificateSpec("OU=" + DevCerts.DEVELOPMENT_MARK + ",CN="
-                        + common.substring(0, Math.min(common.length(), LONGEST_COMMON_NAME)))
+                        + commonName.substring(0, Math.min(commonName.length(), MAX_COMMON_NAME_LENGTH)))
                 .keyUses(KeyUse.KEY_CERT_SIGN, KeyUse.CRL_SIGN)
                 .asAuthority(0);
     }
 
-    /** Sets the subject, an X.500 name, the most general part first: {@code O=alpha,CN=node-7}. */
+    /** Sets the subject, as an X.500 name with the most general part first, such as {@code O=alpha,CN=node-7}. */
     public CertificateSpec subject(String name) {
         CertificateSpec copy = copy();
         copy.subject = name;
@@ -111,38 +117,41 @@ public final class CertificateSpec {
         return name(new GeneralName(GeneralName.uniformResourceIdentifier, uri));
     }
 
-    /** Adds a DNS name. */
+    /** Adds a DNS name to the subject alternative names. */
     public CertificateSpec host(String host) {
         return name(new GeneralName(GeneralName.dNSName, host));
     }
 
-    /** Adds an IP address, v4 or v6. */
+    /** Adds an IPv4 or IPv6 address to the subject alternative names. */
     public CertificateSpec address(String address) {
         return name(new GeneralName(GeneralName.iPAddress, address));
     }
 
-    /** Removes all alternative names. */
+    /** Removes all subject alternative names. */
     public CertificateSpec withoutNames() {
         CertificateSpec copy = copy();
         copy.names = List.of();
         return copy;
     }
 
-    /** Sets the CA flag; {@code pathLength} says how many CAs may follow below it. */
+    /**
+     * Makes the certificate a CA certificate. {@code pathLength} is the maximum number of intermediate CAs below this
+     * CA.
+     */
     public CertificateSpec asAuthority(int pathLength) {
         CertificateSpec copy = copy();
         copy.pathLength = pathLength;
         return copy;
     }
 
-    /** Exactly these; none leaves the extension out. */
+    /** Replaces the key usages. Without arguments, the extension is omitted. */
     public CertificateSpec keyUses(KeyUse... uses) {
         CertificateSpec copy = copy();
         copy.keyUses = Set.of(uses);
         return copy;
     }
 
-    /** Exactly these; none leaves the extension out. */
+    /** Replaces the extended key usages. Without arguments, the extension is omitted. */
     public CertificateSpec purposes(Purpose... purposes) {
         CertificateSpec copy = copy();
         copy.purposes = Set.of(purposes);
@@ -150,7 +159,8 @@ public final class CertificateSpec {
     }
 
     /**
-     * Sets the validity in whole seconds, which may exceed the issuer's; the default is {@link CertificateIssuer}'s.
+     * Sets the validity period, with a precision of seconds. The period may extend beyond the expiry of the issuing CA.
+     * See {@link CertificateIssuer} for the default period.
      */
     public CertificateSpec validity(Instant notBefore, Instant notAfter) {
         CertificateSpec copy = copy();
@@ -159,14 +169,17 @@ public final class CertificateSpec {
         return copy;
     }
 
-    /** Sets the keys; the default is a new P-256 pair. */
+    /** Sets the key pair. By default, a new P-256 key pair is generated. */
     public CertificateSpec keys(KeyPair keys) {
         CertificateSpec copy = copy();
         copy.keys = keys;
         return copy;
     }
 
-    /** Sets the signature algorithm, which may be weak: {@code SHA1withECDSA}; the default is the issuer's. */
+    /**
+     * Sets the signature algorithm. Weak algorithms such as {@code SHA1withECDSA} are allowed. By default, the
+     * algorithm is chosen to match the type of the issuer's key.
+     */
     public CertificateSpec signedBy(String algorithm) {
         CertificateSpec copy = copy();
         copy.signature = algorithm;
@@ -174,7 +187,8 @@ public final class CertificateSpec {
     }
 
     /**
-     * Sets a CA's name constraints: the permitted hosts of URIs, {@code .example.org} for all subdomains (RFC 5280
+     * Adds a name constraint to a CA certificate, so that the CA may issue certificates only for URIs with one of the
+     * given hosts. A host with a leading dot, such as {@code .example.org}, permits all subdomains (RFC 5280
      * §4.2.1.10).
      */
     public CertificateSpec permittedUris(String... hosts) {

@@ -9,8 +9,8 @@ import java.util.Base64;
 /**
  * A certificate with its private key.
  *
- * @param key the private key; never printed
- * @param certificate the certificate of the key's public half
+ * @param key the private key, which {@code toString} omits
+ * @param certificate the certificate for the matching public key
  */
 public record Credential(PrivateKey key, X509Certificate certificate) {
     /** Returns the key as PEM (PKCS#8). */
@@ -18,12 +18,15 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
         return Pem.of(key);
     }
 
-    /** Returns the certificate as PEM, without its issuer's. */
+    /** Returns the certificate as PEM, without the issuer's certificate. */
     public String certificatePem() {
         return Pem.of(certificate);
     }
 
-    /** Returns the {@code cnf.x5t#S256} of a token bound to this certificate (RFC 8705 §3.1). */
+    /**
+     * Returns the certificate's SHA-256 thumbprint. A token is bound to this certificate by putting the thumbprint in
+     * its {@code cnf.x5t#S256} claim (RFC 8705 §3.1).
+     */
     public String thumbprint() {
         return thumbprint(certificate);
     }
@@ -33,7 +36,7 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("A certificate that has no encoding", e);
+            throw new IllegalArgumentException("Cannot encode the certificate", e);
         }
     }
 

@@ -13,66 +13,73 @@ import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
-/** {@code cert.pem} and {@code key.pem} of one directory: kept while valid, otherwise replaced. */
+/**
+ * Manages a certificate file ({@code cert.pem}) and its private key file ({@code key.pem}). Existing files are reused
+ * if they are still valid, and are regenerated otherwise.
+ */
 final class CredentialFiles {
     /** Certificates that expire within this time are renewed. */
-    static final Duration MARGIN = Duration.ofDays(1);
+    static final Duration RENEWAL_MARGIN = Duration.ofDays(1);
 
-    private final Folder folder;
+    private final OutputDirectory output;
     private final String certificate;
     private final String key;
 
-    CredentialFiles(Folder folder, String prefix) {
-        this.folder = folder;
+    CredentialFiles(OutputDirectory output, String prefix) {
+        this.output = output;
         this.certificate = prefix + "cert.pem";
         this.key = prefix + "key.pem";
     }
 
     Credential load() {
-        return read(folder.need(certificate), folder.need(key));
+        return read(output.readRequired(certificate), output.readRequired(key));
     }
 
     Credential renew(CertificateSpec spec, CertificateIssuer issuer, Clock clock) {
-        Credential present = present();
-        if (present != null && serves(present, spec, issuer, clock)) {
-            return present;
+        Credential existing = loadIfPresent();
+        if (existing != null && isReusable(existing, spec, issuer, clock)) {
+            return existing;
         }
         Credential fresh = issuer.certificate(spec);
         write(fresh);
         return fresh;
     }
 
-    /** Writes the key first, so that a certificate always has its key. */
+    /**
+     * Writes the key and the certificate. The key is written first, so that an interrupted run never leaves a new
+     * certificate without its key.
+     */
     void write(Credential credential) {
-        folder.hide(key, credential.keyPem());
-        folder.publish(certificate, credential.certificatePem());
+        output.writePrivate(key, credential.keyPem());
+        output.writePublic(certificate, credential.certificatePem());
     }
 
-    /** Reads the credential; null if a file is missing. */
+    /** Reads the existing credential, or returns null if either file is missing. */
     @Nullable
-    Credential present() {
-        String certificateText = folder.read(certificate);
-        String keyText = folder.read(key);
+    Credential loadIfPresent() {
+        String certificateText = output.read(certificate);
+        String keyText = output.read(key);
         return certificateText == null || keyText == null ? null : read(certificateText, keyText);
     }
 
     /**
-     * Returns whether the private key matches the certificate; it does not after a run interrupted between the two
-     * files.
+     * Returns whether the private key matches the certificate. A mismatch occurs if dev-certs was interrupted after
+     * writing a new key but before writing the new certificate.
      */
     static boolean matches(Credential credential) {
         return Keys.publicOf((ECPrivateKey) credential.key())
                 .equals(credential.certificate().getPublicKey());
     }
 
-    static boolean lasts(Instant end, Clock clock) {
-        return end.isAfter(clock.instant().plus(MARGIN));
+    static boolean isValidBeyondRenewalMargin(Instant expiresAt, Clock clock) {
+        return expiresAt.isAfter(clock.instant().plus(RENEWAL_MARGIN));
     }
 
-    private static boolean serves(Credential present, CertificateSpec spec, CertificateIssuer issuer, Clock clock) {
-        X509Certificate certificate = present.certificate();
-        return lasts(certificate.getNotAfter().toInstant(), clock)
-                && matches(present)
+    private static boolean isReusable(
+            Credential existing, CertificateSpec spec, CertificateIssuer issuer, Clock clock) {
+        X509Certificate certificate = existing.certificate();
+        return isValidBeyondRenewalMargin(certificate.getNotAfter().toInstant(), clock)
+                && matches(existing)
                 && isSignedBy(issuer.authority(), certificate)
                 && hasNames(spec, certificate);
     }
@@ -82,7 +89,7 @@ final class CredentialFiles {
             certificate.verify(authority.getPublicKey());
             return true;
         } catch (GeneralSecurityException e) {
-            return false; // does not verify
+            return false; // Another CA signed the certificate.
         }
     }
 
@@ -92,19 +99,21 @@ final class CredentialFiles {
             byte[] found = certificate.getExtensionValue(Extension.subjectAlternativeName.getId());
             return Arrays.equals(found, new DEROctetString(expected).getEncoded());
         } catch (IOException e) {
-            throw new IllegalStateException("Names that have no encoding", e);
+            throw new IllegalStateException("Cannot encode the subject alternative names", e);
         }
     }
 
     private Credential read(String certificateText, String keyText) {
-        String reading = key;
+        String currentFile = key;
         try {
             ECPrivateKey privateKey = Pem.key(keyText);
-            reading = certificate;
+            currentFile = certificate;
             return new Credential(privateKey, Pem.certificate(certificateText));
         } catch (GeneralSecurityException e) {
             throw new DevCertsException(
-                    folder.path(reading) + " is damaged (" + e.getMessage() + "): delete it and run again", e);
+                    output.path(currentFile) + " is damaged (" + e.getMessage()
+                            + "); delete the file and run dev-certs again",
+                    e);
         }
     }
 }

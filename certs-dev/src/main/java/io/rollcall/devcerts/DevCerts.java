@@ -15,17 +15,17 @@ import java.util.stream.Stream;
  * A directory of development certificates and tokens.
  *
  * <pre>
- * DIR/gateway.yaml                         a configuration that runs with these files
- * DIR/.issuer/                             the private issuers
- * DIR/gateway/cert.pem key.pem ca.pem      the server's certificate, and the CA that clients trust
- * DIR/gateway/peer/cert.pem key.pem        what it shows to other gateways on the same etcd; the same CA
- * DIR/alpha/ca.pem jwks.json               a namespace's trust bundle and token keys (public)
+ * DIR/gateway.yaml                         a gateway configuration that uses these files
+ * DIR/.issuer/                             the private keys of the CAs and token issuers
+ * DIR/gateway/cert.pem key.pem ca.pem      the gateway's server certificate and key, and the CA that clients trust
+ * DIR/gateway/peer/cert.pem key.pem        the certificate and key for connecting to other gateways (same CA)
+ * DIR/alpha/ca.pem jwks.json               a namespace's trust bundle and public signing keys
  * DIR/alpha/node-1/cert.pem key.pem token.jwt
  * DIR/alpha/operator-admin/cert.pem key.pem token.jwt
  * </pre>
  *
- * <p>To make them, {@code DevCerts.in(dir).issue(NodeRange.parse("alpha:1-5"))}. To mint other credentials, for tests
- * of what the gateway refuses:
+ * <p>To create the files, call {@code DevCerts.in(dir).issue(NodeRange.parse("alpha:1-5"))}. Tests can also create
+ * credentials that the gateway must refuse:
  *
  * <pre>{@code
  * DevNamespace alpha = DevCerts.open(dir).namespace("alpha");
@@ -33,18 +33,21 @@ import java.util.stream.Stream;
  * String unbound = alpha.tokens().token(alpha.tokens().specFor(expired.certificate()).unbound());
  * }</pre>
  *
- * <p>Everything is valid for 30 days and uses P-256 and ES256. Methods that access files throw {@link
- * DevCertsException} with a sentence. Needs a POSIX file system. Instances are stateless and thread-safe; runs of
- * {@link #issue} on one machine wait for each other.
+ * <p>All certificates and tokens are valid for 30 days and use P-256 and ES256. Methods that access files throw
+ * {@link DevCertsException} with a message for the user. A POSIX file system is required. Instances are stateless and
+ * thread-safe, and concurrent calls to {@link #issue} on one machine are serialized.
  */
 public final class DevCerts {
-    /** The organizational unit in the subject of every CA made here, by which a production gateway detects it. */
+    /**
+     * The organizational unit (OU) in the subject of every development CA. A production gateway looks for this value to
+     * detect whether one of its configured CAs is a development CA.
+     */
     public static final String DEVELOPMENT_MARK = "Rollcall development";
 
-    /** The trust domain of every SPIFFE ID made here. */
+    /** The trust domain of all development SPIFFE IDs. */
     public static final String TRUST_DOMAIN = "rollcall.dev";
 
-    /** The {@code aud} of every token made here. */
+    /** The {@code aud} claim of all development tokens. */
     public static final String AUDIENCE = "rollcall-gateway";
 
     private final Path dir;
@@ -55,17 +58,23 @@ public final class DevCerts {
         this.clock = clock;
     }
 
-    /** Returns a directory to {@link #issue} into; it may not exist yet. */
+    /**
+     * Returns an instance whose {@link #issue} method writes to {@code dir}. The directory does not have to exist yet.
+     */
     public static DevCerts in(Path dir) {
         return in(dir, Clock.systemUTC());
     }
 
-    /** Returns a directory to issue into, with another clock. */
+    /** Like {@link #in(Path)}, but uses the given clock. */
     public static DevCerts in(Path dir, Clock clock) {
         return new DevCerts(dir, clock);
     }
 
-    /** Opens a directory filled by an earlier run. @throws DevCertsException if there is none */
+    /**
+     * Opens a directory that already contains development certificates.
+     *
+     * @throws DevCertsException if the directory contains no development certificates
+     */
     public static DevCerts open(Path dir) {
         DevCerts certs = in(dir);
         if (!Files.isDirectory(certs.dir.resolve(IssuerFiles.DIRECTORY))) {
@@ -74,22 +83,22 @@ public final class DevCerts {
         return certs;
     }
 
-    /** As {@link #issue(Collection)}. */
+    /** Varargs form of {@link #issue(Collection)}. */
     public List<Path> issue(NodeRange... ranges) {
         return issue(List.of(ranges));
     }
 
     /**
-     * Creates missing files of these nodes, and renews everything in the directory that expires within a day: a
-     * certificate always together with its token. Existing namespaces and nodes are kept.
+     * Creates the missing files for the given nodes, and renews everything in the directory that expires within a day.
+     * A certificate is always renewed together with its token. Existing namespaces and nodes are kept.
      *
-     * @return the files written; empty if everything was valid
-     * @throws IllegalArgumentException if a namespace would have more than {@value NodeRange#MOST_NODES} nodes
-     * @throws DevCertsException for files that cannot be read or written, or were not made by dev-certs
+     * @return the files that were written, or an empty list if everything was up to date
+     * @throws IllegalArgumentException if a namespace would have more than {@value NodeRange#MAX_NODES} nodes
+     * @throws DevCertsException if a file cannot be read or written, or was not created by dev-certs
      */
     public List<Path> issue(Collection<NodeRange> ranges) {
         refuseForeignFiles(ranges);
-        return FolderLock.whileHeld(dir, () -> renew(ranges));
+        return OutputDirectoryLock.withLock(dir, () -> renew(ranges));
     }
 
     /** Returns the absolute path of the directory. */
@@ -97,57 +106,61 @@ public final class DevCerts {
         return dir;
     }
 
-    /** Returns the file of the gateway's configuration. */
+    /** Returns the path of the gateway's configuration file. */
     public Path configuration() {
         return dir.resolve(GatewayYaml.FILE);
     }
 
     /** Returns the existing namespaces, ordered by name. */
     public List<NamespaceName> namespaces() {
-        return new IssuerFiles(new Folder(dir), clock).namespaces();
+        return new IssuerFiles(new OutputDirectory(dir), clock).namespaces();
     }
 
-    /** Returns how many nodes of a namespace have files. */
+    /** Returns how many nodes have a credentials directory in the given namespace. */
     public int nodes(NamespaceName name) {
-        return DevNamespace.nodes(new Folder(dir), name).size();
+        return DevNamespace.nodes(new OutputDirectory(dir), name).size();
     }
 
-    /** @throws DevCertsException if the directory has no such namespace */
+    /**
+     * Returns the namespace with the given name.
+     *
+     * @throws DevCertsException if the directory has no such namespace
+     */
     public DevNamespace namespace(String name) {
-        Folder folder = new Folder(dir);
-        IssuerFiles issuers = new IssuerFiles(folder, clock);
+        OutputDirectory output = new OutputDirectory(dir);
+        IssuerFiles issuers = new IssuerFiles(output, clock);
         NamespaceName namespace = new NamespaceName(name);
-        return new DevNamespace(folder, namespace, issuers.certificates(name), issuers.tokens(namespace), clock);
+        return new DevNamespace(output, namespace, issuers.loadCa(name), issuers.loadTokenIssuer(namespace), clock);
     }
 
-    /** Returns the CA of the server's certificate, which clients trust. */
+    /** Returns the CA that issues the gateway's server certificate. Clients must trust this CA. */
     public CertificateIssuer serverIssuer() {
-        return new IssuerFiles(new Folder(dir), clock).certificates(NamespaceName.RESERVED);
+        return new IssuerFiles(new OutputDirectory(dir), clock).loadCa(NamespaceName.RESERVED);
     }
 
-    /** Returns the server's certificate. */
+    /** Returns the gateway's server certificate and its private key. */
     public Credential server() {
-        return serverFiles(new Folder(dir)).load();
+        return serverFiles(new OutputDirectory(dir)).load();
     }
 
     private List<Path> renew(Collection<NodeRange> ranges) {
-        Folder folder = new Folder(dir);
-        IssuerFiles issuers = new IssuerFiles(folder, clock);
-        NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(folder, issuers, ranges);
+        OutputDirectory output = new OutputDirectory(dir);
+        IssuerFiles issuers = new IssuerFiles(output, clock);
+        NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(output, issuers, ranges);
 
-        CertificateIssuer server = issuers.renewCertificates(NamespaceName.RESERVED);
-        folder.publish("gateway/ca.pem", Pem.of(server.authority()));
-        serverFiles(folder).renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
-        new CredentialFiles(folder, "gateway/peer/").renew(peer("dev"), server, clock);
+        CertificateIssuer server = issuers.renewCa(NamespaceName.RESERVED);
+        output.writePublic("gateway/ca.pem", Pem.of(server.authority()));
+        serverFiles(output).renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
+        new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);
         nodes.forEach((name, ids) -> new DevNamespace(
-                        folder, name, issuers.renewCertificates(name.value()), issuers.renewTokens(name), clock)
+                        output, name, issuers.renewCa(name.value()), issuers.loadOrCreateTokenIssuer(name), clock)
                 .renew(ids));
-        // Last, so that a configuration never names missing files.
-        folder.publish(GatewayYaml.FILE, GatewayYaml.of(nodes.keySet()));
-        return folder.written();
+        // Write gateway.yaml last, so that it never refers to files that do not exist yet.
+        output.writePublic(GatewayYaml.FILE, GatewayYaml.of(nodes.keySet()));
+        return output.written();
     }
 
-    /** Returns the spec of the certificate that a gateway shows to others of its cluster. */
+    /** Returns the spec of the certificate that a gateway presents to its peers in a gateway cluster. */
     public static CertificateSpec peer(String name) {
         return CertificateSpec.client(
                         "CN=Rollcall development gateway " + name,
@@ -155,39 +168,47 @@ public final class DevCerts {
                 .purposes(CertificateSpec.Purpose.CLIENT_AUTH, CertificateSpec.Purpose.SERVER_AUTH);
     }
 
-    private static CredentialFiles serverFiles(Folder folder) {
-        return new CredentialFiles(folder, "gateway/");
+    private static CredentialFiles serverFiles(OutputDirectory output) {
+        return new CredentialFiles(output, "gateway/");
     }
 
-    /** Returns all existing and requested nodes, by namespace. */
+    /**
+     * Returns the IDs of the nodes that need credentials, grouped by namespace. These are the nodes in {@code ranges}
+     * and the nodes that have a credentials directory from an earlier run.
+     */
     private static NavigableMap<NamespaceName, NavigableSet<Integer>> plan(
-            Folder folder, IssuerFiles issuers, Collection<NodeRange> ranges) {
+            OutputDirectory output, IssuerFiles issuers, Collection<NodeRange> ranges) {
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = new TreeMap<>();
-        issuers.namespaces().forEach(name -> nodes.put(name, DevNamespace.nodes(folder, name)));
+        issuers.namespaces().forEach(name -> nodes.put(name, DevNamespace.nodes(output, name)));
         for (NodeRange range : ranges) {
             NavigableSet<Integer> ids =
-                    nodes.computeIfAbsent(range.namespace(), name -> DevNamespace.nodes(folder, name));
+                    nodes.computeIfAbsent(range.namespace(), name -> DevNamespace.nodes(output, name));
             range.ids().forEach(ids::add);
-            if (ids.size() > NodeRange.MOST_NODES) {
+            if (ids.size() > NodeRange.MAX_NODES) {
                 throw NodeRange.tooMany(range.namespace(), ids.size());
             }
         }
         return nodes;
     }
 
-    /** Protects real certificates from a mistyped directory. */
+    /**
+     * Throws if the directory was not created by dev-certs but contains files that dev-certs would write. This protects
+     * real certificates from being overwritten when the user specifies the wrong directory.
+     */
     private void refuseForeignFiles(Collection<NodeRange> ranges) {
         if (Files.exists(dir.resolve(IssuerFiles.DIRECTORY))) {
             return;
         }
-        Stream<String> ours = Stream.concat(
+        Stream<String> managedNames = Stream.concat(
                 Stream.of(GatewayYaml.FILE, NamespaceName.RESERVED),
                 ranges.stream().map(range -> range.namespace().value()));
-        String foreign =
-                ours.distinct().filter(name -> Files.exists(dir.resolve(name))).collect(Collectors.joining(", "));
+        String foreign = managedNames
+                .distinct()
+                .filter(name -> Files.exists(dir.resolve(name)))
+                .collect(Collectors.joining(", "));
         if (!foreign.isEmpty()) {
-            throw new DevCertsException(dir + " holds files that dev-certs did not make (" + foreign
-                    + "): choose another directory, or move them away");
+            throw new DevCertsException(dir + " contains files that dev-certs did not create (" + foreign
+                    + "); move them so that they are not overwritten, or choose another directory");
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.devcerts;
 
-/** Thrown when a file cannot be read, written or parsed. The message is a sentence for the user. */
+/** Thrown when a file cannot be read, written or parsed. The message is suitable for display to the user. */
 public final class DevCertsException extends RuntimeException {
     DevCertsException(String message) {
         super(message);

@@ -16,95 +16,109 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One namespace: its CA, its token key, and the members with files.
+ * A namespace in a directory of development certificates. Provides the namespace's CA and token issuer, and the
+ * credential files for its nodes and operator.
  *
- * <p>Reading a member while another process renews it can pair a new key with an old certificate for an instant.
+ * <p>Reads are not synchronized with renewal. If another process is renewing the files, a read can return the new key
+ * together with the old certificate.
  */
 public final class DevNamespace {
-    /** The operator of every namespace. */
+    /** The name of the operator identity for which dev-certs issues credentials in every namespace. */
     public static final String OPERATOR = "admin";
 
     private static final Pattern NODE_DIRECTORY = Pattern.compile("node-([1-9][0-9]{0,9})");
 
-    private final Folder folder;
+    private final OutputDirectory output;
     private final NamespaceName name;
     private final CertificateIssuer issuer;
     private final TokenIssuer tokens;
     private final Clock clock;
 
-    DevNamespace(Folder folder, NamespaceName name, CertificateIssuer issuer, TokenIssuer tokens, Clock clock) {
-        this.folder = folder;
+    DevNamespace(
+            OutputDirectory output, NamespaceName name, CertificateIssuer issuer, TokenIssuer tokens, Clock clock) {
+        this.output = output;
         this.name = name;
         this.issuer = issuer;
         this.tokens = tokens;
         this.clock = clock;
     }
 
-    /** Returns its name. */
+    /** Returns the name of the namespace. */
     public NamespaceName name() {
         return name;
     }
 
-    /** Returns its CA. */
+    /** Returns the CA of the namespace. */
     public CertificateIssuer issuer() {
         return issuer;
     }
 
-    /** Returns its token issuer. */
+    /** Returns the token issuer of the namespace. */
     public TokenIssuer tokens() {
         return tokens;
     }
 
-    /** Returns the usual certificate spec of a node. */
+    /** Returns the default certificate spec for a node. */
     public CertificateSpec nodeSpec(int id) {
         return CertificateSpec.client("O=" + name + ",CN=node-" + id, name.node(id));
     }
 
-    /** Returns the usual certificate spec of an operator. */
+    /** Returns the default certificate spec for an operator. */
     public CertificateSpec operatorSpec(String operator) {
         return CertificateSpec.client("O=" + name + ",CN=operator-" + operator, name.operator(operator));
     }
 
-    /** Creates a certificate with its token, in memory only. */
-    public Member mint(CertificateSpec spec) {
+    /** Issues a certificate and a matching token without writing any files. */
+    public DevCredentials mint(CertificateSpec spec) {
         Credential credential = issuer.certificate(spec);
-        return new Member(credential, tokens.token(tokens.specFor(credential.certificate())));
+        return new DevCredentials(credential, tokens.token(tokens.specFor(credential.certificate())));
     }
 
-    /** Returns the directory of a node's {@code cert.pem}, {@code key.pem} and {@code token.jwt}. */
+    /** Returns the directory that contains the node's {@code cert.pem}, {@code key.pem} and {@code token.jwt}. */
     public Path nodeDirectory(int id) {
-        return folder.path(node(name, id));
+        return output.path(node(name, id));
     }
 
-    /** Returns the directory of the operator's files. */
+    /** Returns the directory that contains the operator's certificate, key and token. */
     public Path operatorDirectory() {
-        return folder.path(operator(name));
+        return output.path(operator(name));
     }
 
-    /** @throws DevCertsException if the node has no files */
-    public Member node(int id) {
+    /**
+     * Loads the credentials of a node.
+     *
+     * @throws DevCertsException if the node has no files
+     */
+    public DevCredentials node(int id) {
         return load(node(name, id));
     }
 
-    /** @throws DevCertsException if the operator has no files */
-    public Member operator() {
+    /**
+     * Loads the credentials of the operator.
+     *
+     * @throws DevCertsException if the operator has no files
+     */
+    public DevCredentials operator() {
         return load(operator(name));
     }
 
-    /** Renews the public files and all members where needed. */
+    /**
+     * Writes this namespace's trust bundle and JWKS. Also writes credentials for the operator and for the given nodes.
+     * Files that are already up to date are left unchanged.
+     */
     void renew(NavigableSet<Integer> nodes) {
-        folder.publish(name + "/ca.pem", Pem.of(issuer.authority()));
-        folder.publish(name + "/jwks.json", tokens.jwks());
+        output.writePublic(name + "/ca.pem", Pem.of(issuer.authority()));
+        output.writePublic(name + "/jwks.json", tokens.jwks());
         renew(operator(name), operatorSpec(OPERATOR));
         for (int id : nodes) {
             renew(node(name, id), nodeSpec(id));
         }
     }
 
-    /** Returns the nodes of a namespace that have a directory. */
-    static NavigableSet<Integer> nodes(Folder folder, NamespaceName name) {
+    /** Returns the IDs of the nodes in namespace {@code name} that have a credentials directory in {@code output}. */
+    static NavigableSet<Integer> nodes(OutputDirectory output, NamespaceName name) {
         NavigableSet<Integer> ids = new TreeSet<>();
-        for (String directory : folder.directories(name.value())) {
+        for (String directory : output.directories(name.value())) {
             var matcher = NODE_DIRECTORY.matcher(directory);
             if (matcher.matches() && Long.parseLong(matcher.group(1)) <= Integer.MAX_VALUE) {
                 ids.add(Integer.valueOf(matcher.group(1)));
@@ -113,36 +127,37 @@ public final class DevNamespace {
         return ids;
     }
 
-    private Member load(String directory) {
-        Credential credential = new CredentialFiles(folder, directory + "/").load();
-        return new Member(credential, folder.need(directory + "/token.jwt").strip());
+    private DevCredentials load(String directory) {
+        Credential credential = new CredentialFiles(output, directory + "/").load();
+        return new DevCredentials(
+                credential, output.readRequired(directory + "/token.jwt").strip());
     }
 
     private void renew(String directory, CertificateSpec spec) {
-        Credential credential = new CredentialFiles(folder, directory + "/").renew(spec, issuer, clock);
+        Credential credential = new CredentialFiles(output, directory + "/").renew(spec, issuer, clock);
         String file = directory + "/token.jwt";
-        if (!serves(folder.read(file), credential.certificate())) {
-            // No line break at the end: as part of a header it fails the call, and grpcio's error then quotes the
-            // token.
-            folder.hide(file, tokens.token(tokens.specFor(credential.certificate())));
+        if (!isReusable(output.read(file), credential.certificate())) {
+            // Write the token without a trailing newline. If a client copied the newline into the authorization header,
+            // the call would fail. Python's grpcio would also reveal the token in its error message.
+            output.writePrivate(file, tokens.token(tokens.specFor(credential.certificate())));
         }
     }
 
     /** Returns whether the token is still valid and bound to this certificate. */
-    private boolean serves(@Nullable String token, X509Certificate certificate) {
+    private boolean isReusable(@Nullable String token, X509Certificate certificate) {
         if (token == null) {
             return false;
         }
         try {
             SignedJWT jwt = SignedJWT.parse(token.strip());
             JWTClaimsSet claims = jwt.getJWTClaimsSet();
-            Date end = claims.getExpirationTime();
+            Date expiresAt = claims.getExpirationTime();
             return jwt.verify(new ECDSAVerifier(tokens.publicKey()))
-                    && end != null
-                    && CredentialFiles.lasts(end.toInstant(), clock)
+                    && expiresAt != null
+                    && CredentialFiles.isValidBeyondRenewalMargin(expiresAt.toInstant(), clock)
                     && Map.of("x5t#S256", Credential.thumbprint(certificate)).equals(claims.getClaim("cnf"));
         } catch (ParseException | JOSEException e) {
-            return false; // not a token made here
+            return false; // The file does not contain a token from this issuer.
         }
     }
 

@@ -8,62 +8,67 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The private issuers.
+ * Manages the private files of the CAs and token issuers.
  *
  * <pre>
  * .issuer/lock
- * .issuer/gateway/cert.pem key.pem                   the CA of the server's certificate
- * .issuer/alpha/cert.pem key.pem token-key.pem       the CA and the token key of a namespace
+ * .issuer/gateway/cert.pem key.pem                   the CA that issues the gateway's server certificate
+ * .issuer/alpha/cert.pem key.pem token-key.pem       the CA and the token signing key of a namespace
  * </pre>
  */
 final class IssuerFiles {
     static final String DIRECTORY = ".issuer";
 
-    private final Folder folder;
+    private final OutputDirectory output;
     private final Clock clock;
 
-    IssuerFiles(Folder folder, Clock clock) {
-        this.folder = folder;
+    IssuerFiles(OutputDirectory output, Clock clock) {
+        this.output = output;
         this.clock = clock;
     }
 
-    /** The namespaces there are, by name. */
+    /** Returns the namespaces that have issuer files in the output directory, sorted by name. */
     List<NamespaceName> namespaces() {
-        return folder.directories(DIRECTORY).stream()
+        return output.directories(DIRECTORY).stream()
                 .filter(name -> !name.equals(NamespaceName.RESERVED))
                 .map(NamespaceName::new)
                 .toList();
     }
 
-    CertificateIssuer certificates(String name) {
+    CertificateIssuer loadCa(String name) {
         return CertificateIssuer.of(files(name).load(), clock);
     }
 
-    /** Renews a CA. It keeps its key, so certificates stay valid while the new bundle is distributed. */
-    CertificateIssuer renewCertificates(String name) {
+    /**
+     * Returns the CA with the given name. Creates the CA if it is missing, and renews it if it expires soon. Renewal
+     * reuses the CA's key, so issued certificates verify against both the old and the new CA certificate. Issued
+     * certificates therefore keep working while the new trust bundle is being distributed.
+     */
+    CertificateIssuer renewCa(String name) {
         CredentialFiles files = files(name);
-        Credential present = files.present();
+        Credential existing = files.loadIfPresent();
         CertificateSpec spec = CertificateSpec.authority(name);
-        if (present != null && CredentialFiles.matches(present)) {
-            if (CredentialFiles.lasts(present.certificate().getNotAfter().toInstant(), clock)) {
-                return CertificateIssuer.of(present, clock);
+        if (existing != null && CredentialFiles.matches(existing)) {
+            if (CredentialFiles.isValidBeyondRenewalMargin(
+                    existing.certificate().getNotAfter().toInstant(), clock)) {
+                return CertificateIssuer.of(existing, clock);
             }
-            spec = spec.keys(new KeyPair(present.certificate().getPublicKey(), present.key()));
+            spec = spec.keys(new KeyPair(existing.certificate().getPublicKey(), existing.key()));
         }
         CertificateIssuer issuer = CertificateIssuer.selfSigned(spec, clock);
         files.write(issuer.credential());
         return issuer;
     }
 
-    TokenIssuer tokens(NamespaceName namespace) {
-        return TokenIssuer.of(namespace, tokenKey(namespace, folder.need(tokenFile(namespace))), clock);
+    TokenIssuer loadTokenIssuer(NamespaceName namespace) {
+        return TokenIssuer.of(namespace, tokenKey(namespace, output.readRequired(tokenFile(namespace))), clock);
     }
 
-    TokenIssuer renewTokens(NamespaceName namespace) {
-        @Nullable String text = folder.read(tokenFile(namespace));
+    TokenIssuer loadOrCreateTokenIssuer(NamespaceName namespace) {
+        @Nullable String text = output.read(tokenFile(namespace));
         if (text == null) {
             text = Pem.of(Keys.generate().getPrivate());
-            folder.hide(tokenFile(namespace), text);
+            output.writePrivate(tokenFile(namespace), text);
         }
         return TokenIssuer.of(namespace, tokenKey(namespace, text), clock);
     }
@@ -73,13 +78,14 @@ final class IssuerFiles {
             return Pem.key(text);
         } catch (GeneralSecurityException e) {
             throw new DevCertsException(
-                    folder.path(tokenFile(namespace)) + " is damaged (" + e.getMessage() + "): delete it and run again",
+                    output.path(tokenFile(namespace)) + " is damaged (" + e.getMessage()
+                            + "); delete the file and run dev-certs again",
                     e);
         }
     }
 
     private CredentialFiles files(String name) {
-        return new CredentialFiles(folder, DIRECTORY + "/" + name + "/");
+        return new CredentialFiles(output, DIRECTORY + "/" + name + "/");
     }
 
     private static String tokenFile(NamespaceName namespace) {

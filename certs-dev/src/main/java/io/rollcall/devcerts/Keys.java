@@ -13,7 +13,7 @@ import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
-/** Creates EC keys on P-256, the only type used here. */
+/** Creates EC keys on the P-256 curve, the only key type that dev-certs generates. */
 final class Keys {
     private static final X9ECParameters P256 = CustomNamedCurves.getByName("P-256");
 
@@ -25,11 +25,14 @@ final class Keys {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This JDK makes no P-256 keys", e);
+            throw new IllegalStateException("This JDK cannot generate P-256 keys", e);
         }
     }
 
-    /** Computes the public key: the JDK's PKCS#8 files omit it, and no second copy that could differ is stored. */
+    /**
+     * Derives the public key from a private key. This is necessary because the PKCS#8 files that the JDK writes do not
+     * include the public key. Storing the public key in a separate file would risk the two files getting out of sync.
+     */
     static ECPublicKey publicOf(ECPrivateKey key) {
         ECPoint point =
                 new FixedPointCombMultiplier().multiply(P256.getG(), key.getS()).normalize();
@@ -38,7 +41,7 @@ final class Keys {
         try {
             return (ECPublicKey) KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(w, key.getParams()));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This JDK takes no P-256 keys", e);
+            throw new IllegalStateException("This JDK does not support P-256 keys", e);
         }
     }
 }

@@ -17,26 +17,30 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code scripts/dev-certs}. Exits with 0, with 1 if a file cannot be used, with 2 for bad arguments. */
+/**
+ * The entry point of {@code scripts/dev-certs}. Exits with 0 on success, 1 if a file cannot be used, and 2 for invalid
+ * arguments.
+ */
 @Command(
         name = "dev-certs",
-        description = "Makes development certificates and tokens in DIR. Run again, it adds what is missing and renews"
-                + " what ends within a day.")
+        description = "Creates development certificates and tokens in DIR. Later runs add missing files and renew"
+                + " any certificate or token that expires within a day.")
 public final class Main implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
-    private static final List<NodeRange> DEFAULT = List.of(NodeRange.of("alpha", 1, 5), NodeRange.of("beta", 1, 5));
+    private static final List<NodeRange> DEFAULT_RANGES =
+            List.of(NodeRange.of("alpha", 1, 5), NodeRange.of("beta", 1, 5));
 
     private final Clock clock;
 
-    @Parameters(paramLabel = "DIR", description = "The directory; created if missing.")
+    @Parameters(paramLabel = "DIR", description = "Output directory. Created if it does not exist.")
     private Path dir = Path.of("");
 
     @Option(
             names = "--namespace",
             paramLabel = "NAME:FIRST-LAST",
-            description = "Nodes of a namespace; may be given again. Default: alpha:1-5 and beta:1-5. Other files"
-                    + " in DIR are kept.")
+            description = "Namespace and node IDs to create credentials for. Repeatable. Credentials from earlier"
+                    + " runs are kept. Default: alpha:1-5 and beta:1-5.")
     private List<NodeRange> namespaces = new ArrayList<>();
 
     @Spec
@@ -46,7 +50,7 @@ public final class Main implements Callable<Integer> {
         this.clock = clock;
     }
 
-    /** Runs and exits, also on any exception. */
+    /** Runs the command and exits the JVM, even if the command throws. */
     public static void main(String... args) {
         System.exit(run(commandLine(Clock.systemUTC()), args));
     }
@@ -54,8 +58,8 @@ public final class Main implements Callable<Integer> {
     static int run(CommandLine line, String... args) {
         try {
             return line.execute(args);
-        } catch (RuntimeException | Error e) { // picocli catches only exceptions
-            return refuse(line, unexpected(e), FAILED);
+        } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
+            return fail(line, unexpected(e), FAILED);
         }
     }
 
@@ -69,30 +73,28 @@ public final class Main implements Callable<Integer> {
                 .registerConverter(NodeRange.class, Main::range)
                 .registerConverter(Path.class, Main::path)
                 .setParameterExceptionHandler((problem, args) -> {
-                    return refuse(
-                            problem.getCommandLine(),
-                            problem.getMessage() + " (--help shows all options)",
-                            BAD_ARGUMENTS);
+                    return fail(problem.getCommandLine(), problem.getMessage() + " (see --help)", BAD_ARGUMENTS);
                 })
                 .setExecutionExceptionHandler((problem, line, parsed) -> {
                     if (problem instanceof IllegalArgumentException) {
-                        return refuse(line, String.valueOf(problem.getMessage()), BAD_ARGUMENTS);
+                        return fail(line, String.valueOf(problem.getMessage()), BAD_ARGUMENTS);
                     }
                     if (problem instanceof DevCertsException) {
-                        return refuse(line, String.valueOf(problem.getMessage()), FAILED);
+                        return fail(line, String.valueOf(problem.getMessage()), FAILED);
                     }
-                    return refuse(line, unexpected(problem), FAILED);
+                    return fail(line, unexpected(problem), FAILED);
                 });
     }
 
     @Override
     public Integer call() {
         DevCerts certs = DevCerts.in(dir, clock);
-        List<Path> written = certs.issue(namespaces.isEmpty() ? DEFAULT : namespaces);
+        List<Path> written = certs.issue(namespaces.isEmpty() ? DEFAULT_RANGES : namespaces);
         PrintWriter out = command.commandLine().getOut();
         out.println(
                 written.isEmpty()
-                        ? "Nothing to do: everything in " + certs.dir() + " lives longer than a day."
+                        ? "Nothing to do: all certificates and tokens in " + certs.dir()
+                                + " are valid for more than a day."
                         : "Wrote " + written.size() + (written.size() == 1 ? " file in " : " files in ") + certs.dir()
                                 + ".");
         out.println("Namespaces: "
@@ -115,21 +117,23 @@ public final class Main implements Callable<Integer> {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw new TypeConversionException("'" + text + "' cannot be a file's name in the locale's encoding, "
-                    + System.getProperty("sun.jnu.encoding") + "; run it with LC_ALL=C.UTF-8");
+            throw new TypeConversionException("'" + text + "' is not a valid file name in the locale's encoding, "
+                    + System.getProperty("sun.jnu.encoding") + "; set LC_ALL=C.UTF-8");
         }
     }
 
-    /** Describes a defect or a missing part in one line, without a stack trace. */
+    /**
+     * Formats an unexpected throwable, which indicates a bug or a broken installation, as a one-line message without a
+     * stack trace.
+     */
     private static String unexpected(Throwable thrown) {
-        String where = thrown.getStackTrace().length == 0 ? "" : " at " + thrown.getStackTrace()[0];
-        return ("unexpected " + thrown + where
-                        + "; this is a defect of the program or its installation, please report it")
+        String location = thrown.getStackTrace().length == 0 ? "" : " at " + thrown.getStackTrace()[0];
+        return ("unexpected " + thrown + location + "; this is a bug or a broken installation, please report it")
                 .replaceAll("[\\r\\n]+", " | ");
     }
 
-    private static int refuse(CommandLine line, String sentence, int code) {
-        line.getErr().println("dev-certs: " + sentence);
+    private static int fail(CommandLine line, String message, int code) {
+        line.getErr().println("dev-certs: " + message);
         return code;
     }
 }

@@ -3,27 +3,31 @@ package io.rollcall.devcerts;
 import java.util.regex.Pattern;
 
 /**
- * The name of a namespace, and the names derived from it.
+ * The name of a namespace. This class also derives the namespace's SPIFFE IDs and token issuer URL from the name.
  *
- * @param value {@code [a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?}, not the reserved {@code gateway}
+ * @param value the name, which must match {@code [a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?} and must not be {@code gateway}
  */
 public record NamespaceName(String value) implements Comparable<NamespaceName> {
-    private static final Pattern SHAPE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-    /** Reserved for the directory of the gateway's own files. */
+    private static final Pattern PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+    /**
+     * This name cannot be used for a namespace, because the namespace's directory would collide with the directory that
+     * holds the gateway's own files.
+     */
     static final String RESERVED = "gateway";
 
-    /** @throws IllegalArgumentException if the name is invalid; the message says what was expected */
+    /** @throws IllegalArgumentException if the name is invalid or reserved */
     public NamespaceName {
-        if (!SHAPE.matcher(value).matches()) {
+        if (!PATTERN.matcher(value).matches()) {
             throw new IllegalArgumentException("namespace: \"" + value
-                    + "\" (expected: 1 to 63 of a-z, 0-9 and '-', beginning and ending with a letter or digit)");
+                    + "\" (expected: 1 to 63 lowercase letters, digits or hyphens, beginning and ending with a"
+                    + " letter or digit)");
         }
         if (value.equals(RESERVED)) {
             throw new IllegalArgumentException("namespace: \"gateway\" is reserved for the gateway itself");
         }
     }
 
-    /** Returns the SPIFFE ID of a node. Any number is accepted, so that tests can request an invalid one. */
+    /** Returns the SPIFFE ID of a node. The node ID is not validated, so that tests can create an invalid SPIFFE ID. */
     public String node(int id) {
         return spiffe("node/" + id);
     }
@@ -33,13 +37,13 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
         return spiffe("operator/" + name);
     }
 
-    /** Returns the {@code iss} of this namespace's tokens. */
+    /** Returns the {@code iss} claim of this namespace's tokens. */
     public String issuer() {
         return "https://issuer." + DevCerts.TRUST_DOMAIN + "/" + value;
     }
 
-    private String spiffe(String member) {
-        return "spiffe://" + DevCerts.TRUST_DOMAIN + "/ns/" + value + "/" + member;
+    private String spiffe(String path) {
+        return "spiffe://" + DevCerts.TRUST_DOMAIN + "/ns/" + value + "/" + path;
     }
 
     @Override

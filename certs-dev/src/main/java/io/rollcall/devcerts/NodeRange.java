@@ -5,33 +5,36 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A range of nodes of one namespace, as on the command line: {@code alpha:1-5}.
+ * A range of node IDs in one namespace. On the command line, a range is written as {@code alpha:1-5}.
  *
- * @param namespace of the nodes
- * @param first the lowest node id, from 1
- * @param last the highest node id, {@code first} or above
+ * @param namespace the namespace of the nodes
+ * @param first the lowest node ID, at least 1
+ * @param last the highest node ID (inclusive), at least {@code first}
  */
 public record NodeRange(NamespaceName namespace, int first, int last) {
-    /** More nodes than this in one namespace are refused: each costs a directory of three files. */
-    public static final int MOST_NODES = 10_000;
+    /**
+     * The maximum number of nodes per namespace. The limit exists because dev-certs creates a directory with three
+     * files for each node.
+     */
+    public static final int MAX_NODES = 10_000;
 
-    private static final Pattern SHAPE = Pattern.compile("([^:]*):([0-9]{1,10})-([0-9]{1,10})");
+    private static final Pattern PATTERN = Pattern.compile("([^:]*):([0-9]{1,10})-([0-9]{1,10})");
 
-    /** @throws IllegalArgumentException if a bound is invalid; the message says which */
+    /** @throws IllegalArgumentException if a bound is invalid or the range is too large */
     public NodeRange {
         if (first < 1) {
-            throw new IllegalArgumentException("first node: " + first + " (expected: 1.." + Integer.MAX_VALUE + ")");
+            throw new IllegalArgumentException(
+                    "first node ID: " + first + " (expected: 1 to " + Integer.MAX_VALUE + ")");
         }
         if (last < first) {
             throw new IllegalArgumentException(
-                    "last node: " + last + " (expected: not below the first, which is " + first + ")");
+                    "last node ID: " + last + " (expected: at least the first node ID, " + first + ")");
         }
-        if ((long) last - first >= MOST_NODES) {
+        if ((long) last - first >= MAX_NODES) {
             throw tooMany(namespace, (long) last - first + 1);
         }
     }
 
-    /** Creates a range from its parts. */
     public static NodeRange of(String namespace, int first, int last) {
         return new NodeRange(new NamespaceName(namespace), first, last);
     }
@@ -39,12 +42,13 @@ public record NodeRange(NamespaceName namespace, int first, int last) {
     /**
      * Parses {@code NAME:FIRST-LAST}.
      *
-     * @throws IllegalArgumentException if the text is invalid; the message says what was expected
+     * @throws IllegalArgumentException if the text is not a valid range
      */
     public static NodeRange parse(String text) {
-        Matcher parts = SHAPE.matcher(text);
+        Matcher parts = PATTERN.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("\"" + text + "\" (expected: NAME:FIRST-LAST, such as alpha:1-5)");
+            throw new IllegalArgumentException(
+                    "invalid node range \"" + text + "\" (expected: NAME:FIRST-LAST, such as alpha:1-5)");
         }
         return of(parts.group(1), id(parts.group(2)), id(parts.group(3)));
     }
@@ -55,13 +59,13 @@ public record NodeRange(NamespaceName namespace, int first, int last) {
 
     static IllegalArgumentException tooMany(NamespaceName namespace, long nodes) {
         return new IllegalArgumentException(
-                "namespace " + namespace + ": " + nodes + " nodes (expected: at most " + MOST_NODES + ")");
+                "namespace " + namespace + " is too large: " + nodes + " nodes (expected: at most " + MAX_NODES + ")");
     }
 
     private static int id(String digits) {
         long id = Long.parseLong(digits);
         if (id < 1 || id > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("node: " + digits + " (expected: 1.." + Integer.MAX_VALUE + ")");
+            throw new IllegalArgumentException("node ID: " + digits + " (expected: 1 to " + Integer.MAX_VALUE + ")");
         }
         return (int) id;
     }

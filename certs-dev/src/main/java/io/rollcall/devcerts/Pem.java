@@ -11,9 +11,9 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.util.Base64;
 
-/** Writes and reads PEM texts (RFC 7468) with one block. */
+/** Encodes and decodes PEM text (RFC 7468) that contains a single block. */
 final class Pem {
-    private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final Base64.Encoder ENCODER = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
     private Pem() {}
 
@@ -21,7 +21,7 @@ final class Pem {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new IllegalArgumentException("A certificate that has no encoding", e);
+            throw new IllegalArgumentException("Cannot encode the certificate", e);
         }
     }
 
@@ -31,7 +31,7 @@ final class Pem {
     }
 
     static String block(String label, byte[] der) {
-        return "-----BEGIN " + label + "-----\n" + LINES.encodeToString(der) + "\n-----END " + label + "-----\n";
+        return "-----BEGIN " + label + "-----\n" + ENCODER.encodeToString(der) + "\n-----END " + label + "-----\n";
     }
 
     static X509Certificate certificate(String pem) throws GeneralSecurityException {
@@ -50,7 +50,7 @@ final class Pem {
         } catch (PemException e) {
             throw new InvalidKeyException(e.getMessage(), e);
         }
-        throw new InvalidKeyException("holds a key that is not EC");
+        throw new InvalidKeyException("the private key is not an EC key");
     }
 
     private static byte[] bytes(String pem) {

@@ -27,9 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Signs the tokens of one namespace (JWT, RFC 7519) with ES256. Thread-safe. */
+/** Issues JSON Web Tokens (RFC 7519) for one namespace, and signs them with ES256. Thread-safe. */
 public final class TokenIssuer {
-    private static final int URI_NAME = 6; // GeneralName's tag, as X509Certificate counts them
+    private static final int URI_NAME = 6; // The type code of a URI in getSubjectAlternativeNames().
 
     private final NamespaceName namespace;
     private final ECKey key;
@@ -41,59 +41,62 @@ public final class TokenIssuer {
         this.clock = clock;
     }
 
-    /** Creates an issuer for {@code namespace} with a new key that no gateway trusts. */
+    /** Creates a token issuer for {@code namespace} with a newly generated signing key, which no gateway trusts yet. */
     public static TokenIssuer create(NamespaceName namespace, Clock clock) {
         return of(namespace, (ECPrivateKey) Keys.generate().getPrivate(), clock);
     }
 
     static TokenIssuer of(NamespaceName namespace, ECPrivateKey key, Clock clock) {
         try {
-            ECKey named = new ECKey.Builder(Curve.P_256, Keys.publicOf(key))
+            ECKey jwk = new ECKey.Builder(Curve.P_256, Keys.publicOf(key))
                     .privateKey(key)
                     .keyUse(KeyUse.SIGNATURE)
                     .algorithm(JWSAlgorithm.ES256)
-                    .keyIDFromThumbprint() // RFC 7638
+                    .keyIDFromThumbprint() // The key ID is the key's JWK thumbprint (RFC 7638).
                     .build();
-            return new TokenIssuer(namespace, named, clock);
+            return new TokenIssuer(namespace, jwk, clock);
         } catch (JOSEException e) {
-            throw new IllegalStateException("This JDK has no SHA-256", e);
+            throw new IllegalStateException("This JDK does not support SHA-256", e);
         }
     }
 
-    /** Returns the public signing key, with its {@code kid}. */
+    /**
+     * Returns the public key that verifies this issuer's tokens. The returned key includes the key ID ({@code kid}).
+     */
     public ECKey publicKey() {
         return key.toPublicJWK();
     }
 
-    /** Returns the key set to publish, JSON, public keys only (RFC 7517). */
+    /** Returns the JWKS to publish (RFC 7517), which contains only the public key. */
     public String jwks() {
         return new JWKSet(publicKey()).toString(true) + "\n";
     }
 
     /**
-     * Returns the spec of a certificate's token: for its first URI name, bound to it, valid from now for 30 days, but
-     * not longer than the certificate. Its {@code jti} is new.
+     * Returns the default token spec for a certificate. The token's subject is the certificate's first URI SAN, and the
+     * token is bound to the certificate. The token has a random {@code jti} and is valid for 30 days from now, but not
+     * beyond the expiry of the certificate.
      *
-     * @throws IllegalArgumentException for a certificate without a URI name
+     * @throws IllegalArgumentException if the certificate has no URI SAN
      */
     public TokenSpec specFor(X509Certificate certificate) {
         Instant now = CertificateIssuer.now(clock);
-        Instant end = now.plus(CertificateIssuer.LIFETIME);
-        Instant latest = certificate.getNotAfter().toInstant();
+        Instant defaultExpiry = now.plus(CertificateIssuer.LIFETIME);
+        Instant certificateExpiry = certificate.getNotAfter().toInstant();
         return TokenSpec.empty()
                 .header("kid", key.getKeyID())
                 .claim("iss", namespace.issuer())
                 .subject(uri(certificate))
                 .audience(DevCerts.AUDIENCE)
                 .issuedAt(now)
-                .expiresAt(end.isBefore(latest) ? end : latest)
+                .expiresAt(defaultExpiry.isBefore(certificateExpiry) ? defaultExpiry : certificateExpiry)
                 .claim("jti", UUID.randomUUID().toString())
                 .boundTo(certificate);
     }
 
-    /** Signs the token of {@code spec}, in compact form. */
+    /** Signs the token that {@code spec} describes and returns its compact serialization. */
     public String token(TokenSpec spec) {
-        Map<String, Object> header = new LinkedHashMap<>(spec.header); // parse() does not accept an immutable map
+        Map<String, Object> header = new LinkedHashMap<>(spec.header); // Nimbus needs a mutable map to parse.
         Payload payload = new Payload(spec.claims);
         try {
             if (Algorithm.NONE.getName().equals(header.get("alg"))) {
@@ -103,13 +106,13 @@ public final class TokenIssuer {
             token.sign(spec.signer == null ? signer() : spec.signer);
             return token.serialize();
         } catch (JOSEException | ParseException e) {
-            throw new IllegalArgumentException("This token cannot be made: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot create the token: " + e.getMessage(), e);
         }
     }
 
     /**
-     * Signs these exact characters with ES256, valid JSON or not: for tokens that {@link TokenSpec} cannot express,
-     * such as one with a duplicate claim.
+     * Signs the given header and claims verbatim with ES256, even if they are not valid JSON. Use this for tokens that
+     * {@link TokenSpec} cannot express, such as a token with a duplicate claim.
      */
     public String signed(String header, String claims) {
         String input = Base64URL.encode(header) + "." + Base64URL.encode(claims);
@@ -117,7 +120,7 @@ public final class TokenIssuer {
             JWSHeader es256 = new JWSHeader(JWSAlgorithm.ES256);
             return input + "." + signer().sign(es256, input.getBytes(StandardCharsets.US_ASCII));
         } catch (JOSEException e) {
-            throw new IllegalArgumentException("This token cannot be signed: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot sign the token: " + e.getMessage(), e);
         }
     }
 
@@ -135,9 +138,9 @@ public final class TokenIssuer {
                     }
                 }
             }
-            throw new IllegalArgumentException("This certificate has no URI name");
+            throw new IllegalArgumentException("The certificate has no URI SAN to use as the token's subject");
         } catch (CertificateParsingException e) {
-            throw new IllegalArgumentException("This certificate's names cannot be read", e);
+            throw new IllegalArgumentException("Cannot parse the certificate's subject alternative names", e);
         }
     }
 }

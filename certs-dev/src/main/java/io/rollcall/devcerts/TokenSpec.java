@@ -9,13 +9,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content and signature of a token to issue. Begin with {@link TokenIssuer#specFor} and change it as needed; every
- * method returns a changed copy. Nothing is validated: tests may request tokens that the gateway must refuse.
+ * Describes a token to issue and how to sign it. Start with {@link TokenIssuer#specFor} and adjust the result; every
+ * method returns a modified copy. Nothing is validated, so that tests can create tokens that the gateway must refuse.
  */
 public final class TokenSpec {
     final Map<String, Object> header;
     final Map<String, Object> claims;
-    /** Null: the issuer's own key. */
+    /** The signer to use, or null to sign with the issuer's key. */
     final @Nullable JWSSigner signer;
 
     private TokenSpec(Map<String, Object> header, Map<String, Object> claims, @Nullable JWSSigner signer) {
@@ -24,42 +24,48 @@ public final class TokenSpec {
         this.signer = signer;
     }
 
-    /** Returns a spec without claims and {@code kid}, signed by its issuer with ES256. */
+    /**
+     * Returns a spec for a token with no claims and no {@code kid} header. The token is signed with the issuer's key,
+     * using ES256.
+     */
     public static TokenSpec empty() {
         return new TokenSpec(Map.of("alg", "ES256", "typ", "JWT"), Map.of(), null);
     }
 
-    /** Sets {@code sub}. */
+    /** Sets the subject claim ({@code sub}). */
     public TokenSpec subject(String spiffeId) {
         return claim("sub", spiffeId);
     }
 
-    /** Sets {@code aud}. */
+    /** Sets the audience claim ({@code aud}). */
     public TokenSpec audience(String audience) {
         return claim("aud", audience);
     }
 
-    /** Sets {@code iat}, whole seconds. */
+    /** Sets the issued-at claim ({@code iat}), truncated to seconds. */
     public TokenSpec issuedAt(Instant time) {
         return claim("iat", time.getEpochSecond());
     }
 
-    /** Sets {@code exp}, whole seconds. */
+    /** Sets the expiration claim ({@code exp}), truncated to seconds. */
     public TokenSpec expiresAt(Instant time) {
         return claim("exp", time.getEpochSecond());
     }
 
-    /** Sets {@code cnf}: valid only on connections with this certificate (RFC 8705 §3.1). */
+    /**
+     * Sets the confirmation claim ({@code cnf}), so that the token is valid only on connections that use this
+     * certificate (RFC 8705 §3.1).
+     */
     public TokenSpec boundTo(X509Certificate certificate) {
         return claim("cnf", Map.of("x5t#S256", Credential.thumbprint(certificate)));
     }
 
-    /** Removes {@code cnf}: valid on any connection. */
+    /** Removes the confirmation claim ({@code cnf}), so that the token is not bound to a certificate. */
     public TokenSpec unbound() {
         return without("cnf");
     }
 
-    /** Sets any claim to any value that JSON can write: text, number, list, map. */
+    /** Sets a claim to any JSON value, such as a string, number, list or map. */
     public TokenSpec claim(String name, Object value) {
         return new TokenSpec(header, with(claims, name, value), signer);
     }
@@ -69,17 +75,20 @@ public final class TokenSpec {
         return new TokenSpec(header, with(claims, claim, null), signer);
     }
 
-    /** Sets a header parameter: {@code kid}, {@code jku} … For {@code alg} use {@link #signedWith}. */
+    /** Sets a header parameter, such as {@code kid} or {@code jku}. To set {@code alg}, use {@link #signedWith}. */
     public TokenSpec header(String name, Object value) {
         return new TokenSpec(with(header, name, value), claims, signer);
     }
 
-    /** Removes a header parameter: {@code kid}, {@code typ} … */
+    /** Removes a header parameter, such as {@code kid} or {@code typ}. */
     public TokenSpec withoutHeader(String name) {
         return new TokenSpec(with(header, name, null), claims, signer);
     }
 
-    /** Signs with another key or algorithm; the header keeps its {@code kid}. */
+    /**
+     * Signs the token with the given algorithm and signer, instead of using the issuer's key. The {@code kid} header is
+     * left unchanged.
+     */
     public TokenSpec signedWith(JWSAlgorithm algorithm, JWSSigner signer) {
         return new TokenSpec(with(header, "alg", algorithm.getName()), claims, signer);
     }

@@ -1,4 +1,7 @@
-/** A development CA: certificates and tokens for trying Rollcall on one machine. Never on the gateway's classpath. */
+/**
+ * A development CA that issues certificates and tokens, so that users can try Rollcall on one machine. This package
+ * must never be on the gateway's classpath.
+ */
 @NullMarked
 package io.rollcall.devcerts;
 

@@ -8,7 +8,10 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** An issuer of its own: it shares no code with those who check what it issues, PEM files apart. */
+/**
+ * Verifies that dev-certs shares only its PEM parsing code with the gateway and the client. The code that issues
+ * credentials must stay independent of the code that validates them.
+ */
 @AnalyzeClasses(packages = "io.rollcall.devcerts", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
@@ -16,7 +19,7 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule knowsNeitherServerNorClient = classes()
+    static final ArchRule devCerts_dependsOnNeitherServerNorClient = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(

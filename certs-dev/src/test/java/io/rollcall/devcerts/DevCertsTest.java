@@ -49,7 +49,7 @@ class DevCertsTest {
     }
 
     @Test
-    void issue_writesTheFilesOfTheContract() throws IOException {
+    void issue_writesTheDocumentedLayout() throws IOException {
         certs.issue(ALPHA, BETA);
 
         assertThat(files().keySet().stream().filter(name -> !name.startsWith(".issuer/")))
@@ -82,7 +82,7 @@ class DevCertsTest {
     }
 
     @Test
-    void privateFiles_areTheOwnersAlone() throws IOException {
+    void privateFiles_areAccessibleOnlyToTheirOwner() throws IOException {
         certs.issue(ALPHA);
 
         assertThat(mode(".issuer")).isEqualTo("rwx------");
@@ -94,7 +94,7 @@ class DevCertsTest {
     }
 
     @Test
-    void aLaxIssuerDirectory_isClosed() throws IOException {
+    void aWorldReadableIssuerDirectory_isMadePrivate() throws IOException {
         certs.issue(ALPHA);
         Files.setPosixFilePermissions(dir.resolve(".issuer"), PosixFilePermissions.fromString("rwxr-xr-x"));
 
@@ -104,7 +104,7 @@ class DevCertsTest {
     }
 
     @Test
-    void gatewayYaml_namesEveryNamespace() throws IOException {
+    void gatewayYaml_listsEveryNamespace() throws IOException {
         certs.issue(ALPHA, NodeRange.of("0", 1, 1), NodeRange.of("no", 1, 1));
 
         assertThat(Files.readString(dir.resolve("gateway.yaml")).lines().filter(line -> !line.startsWith("#")))
@@ -112,8 +112,8 @@ class DevCertsTest {
                         "dev: true",
                         "trust-domain: rollcall.dev",
                         "audience: rollcall-gateway",
-                        "certificate: gateway/cert.pem",
-                        "key: gateway/key.pem",
+                        "tls-certificate: gateway/cert.pem",
+                        "tls-key: gateway/key.pem",
                         "peer-certificate: gateway/peer/cert.pem",
                         "peer-key: gateway/peer/key.pem",
                         "peer-ca: gateway/ca.pem",
@@ -135,7 +135,7 @@ class DevCertsTest {
 
     @Test
     void aSecondRun_changesNothing() throws IOException {
-        assertThat(certs.issue(ALPHA, BETA)).hasSize(files().size() - 1); // all but the lock
+        assertThat(certs.issue(ALPHA, BETA)).hasSize(files().size() - 1); // Every file except the lock file.
         Map<String, String> before = files();
 
         assertThat(certs.issue(ALPHA, BETA)).isEmpty();
@@ -144,7 +144,7 @@ class DevCertsTest {
     }
 
     @Test
-    void moreNodesAndNamespaces_leaveTheOthersAsTheyWere() throws IOException {
+    void addingNodesAndNamespaces_leavesExistingFilesUnchanged() throws IOException {
         certs.issue(ALPHA);
         Map<String, String> before = files();
 
@@ -159,7 +159,7 @@ class DevCertsTest {
     }
 
     @Test
-    void moreThanADayBeforeTheEnd_nothingIsRenewed() throws IOException {
+    void moreThanADayBeforeExpiry_nothingIsRenewed() throws IOException {
         certs.issue(ALPHA);
         Map<String, String> before = files();
 
@@ -170,13 +170,13 @@ class DevCertsTest {
     }
 
     @Test
-    void withinADayOfTheEnd_everythingIsRenewed_eachCertificateWithItsToken() throws Exception {
+    void withinADayOfExpiry_allCertificatesAndTokensAreRenewed() throws Exception {
         certs.issue(ALPHA, BETA);
         Map<String, String> before = files();
         X509Certificate oldLeaf = alpha().node(1).credential().certificate();
 
         clock.advance(Duration.ofDays(29).plusHours(1));
-        certs.issue(BETA); // alpha, though not named, is in gateway.yaml and must not end either
+        certs.issue(BETA); // Only beta is requested, but the existing namespace alpha must be renewed as well.
 
         Map<String, String> after = files();
         assertThat(after.keySet()).isEqualTo(before.keySet());
@@ -185,26 +185,31 @@ class DevCertsTest {
                         .filter(name -> name.matches(".*(cert|ca)\\.pem|[^.].*/key\\.pem|.*\\.jwt"))
                         .toList());
         Instant now = clock.instant();
-        Member node = alpha().node(1);
-        Trust.path(alpha().issuer().authority(), now, node.credential().certificate());
-        Trust.path(alpha().issuer().authority(), now, oldLeaf); // the CA kept its key
+        DevCredentials node = alpha().node(1);
+        Verifiers.path(alpha().issuer().authority(), now, node.credential().certificate());
+        Verifiers.path(
+                alpha().issuer().authority(),
+                now,
+                oldLeaf); // The old certificate still verifies, because the CA kept its key.
         assertBound(alpha(), node);
         assertThat(node.credential().certificate().getNotAfter()).isAfter(now.plus(Duration.ofDays(29)));
     }
 
     @Test
-    void aTokensFile_isAHeadersValueAsItIs() throws Exception {
+    void aTokenFile_isUsableVerbatimAsAHeaderValue() throws Exception {
         certs.issue(ALPHA);
 
         assertThat(Files.readString(token())).doesNotContainAnyWhitespaces();
 
         Files.writeString(token(), Files.readString(token()) + "\n");
-        assertThat(certs.issue(ALPHA)).as("one with a line break will do").isEmpty();
+        assertThat(certs.issue(ALPHA))
+                .as("a token with a trailing newline is kept")
+                .isEmpty();
         assertBound(alpha(), alpha().node(1));
     }
 
     @Test
-    void aTokenThatIsNotTheCertificates_isMadeAnew() throws Exception {
+    void aTokenNotBoundToTheCertificate_isReissued() throws Exception {
         certs.issue(ALPHA);
         Files.copy(dir.resolve("alpha/node-2/token.jwt"), token(), StandardCopyOption.REPLACE_EXISTING);
 
@@ -216,7 +221,7 @@ class DevCertsTest {
     }
 
     @Test
-    void aRunCutOffBetweenKeyAndCertificate_isMadeGood() throws Exception {
+    void aRunInterruptedBetweenKeyAndCertificate_isRepaired() throws Exception {
         certs.issue(ALPHA);
         Files.writeString(
                 dir.resolve("alpha/node-1/key.pem"), Pem.of(Keys.generate().getPrivate()));
@@ -230,14 +235,14 @@ class DevCertsTest {
     }
 
     @Test
-    void aLostCa_isReplacedWithAllThatItSigned() throws Exception {
+    void aLostCa_isReplacedAlongWithItsCertificates() throws Exception {
         certs.issue(ALPHA, BETA);
         Files.delete(dir.resolve(".issuer/alpha/key.pem"));
         Map<String, String> before = files();
 
         certs.issue(ALPHA);
 
-        Trust.path(
+        Verifiers.path(
                 alpha().issuer().authority(),
                 clock.instant(),
                 alpha().node(1).credential().certificate());
@@ -246,63 +251,63 @@ class DevCertsTest {
     }
 
     @Test
-    void aDamagedFile_isNamed() throws IOException {
+    void aDamagedCertificate_isReportedWithItsPath() throws IOException {
         certs.issue(ALPHA);
         Files.writeString(dir.resolve("alpha/node-1/cert.pem"), "rubbish");
 
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/cert.pem is damaged")
-                .hasMessageContaining("delete it and run again");
+                .hasMessageContaining("delete the file and run dev-certs again");
     }
 
     @Test
-    void aKeyThatIsNotOne_isNamed() throws Exception {
+    void anInvalidKey_isReportedWithItsPath() throws Exception {
         certs.issue(ALPHA);
         Path key = dir.resolve("alpha/node-1/key.pem");
         Files.writeString(key, "rubbish");
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
-                .hasMessageContaining("alpha/node-1/key.pem is damaged (holds no private key");
+                .hasMessageContaining("alpha/node-1/key.pem is damaged (contains no private key");
 
         KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
         rsa.initialize(1024); // Only the key type matters, and a short key is generated faster.
         Files.writeString(key, Pem.of(rsa.generateKeyPair().getPrivate()));
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
-                .hasMessageContaining("alpha/node-1/key.pem is damaged (holds a key that is not EC)");
+                .hasMessageContaining("alpha/node-1/key.pem is damaged (the private key is not an EC key)");
     }
 
     @Test
-    void certificatesOfSomebodyElse_areNotOverwritten() throws IOException {
+    void foreignCertificates_areNotOverwritten() throws IOException {
         Files.createDirectories(dir.resolve("gateway"));
         Files.writeString(dir.resolve("gateway/cert.pem"), "precious");
 
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
-                .hasMessageContaining("did not make (gateway)");
+                .hasMessageContaining("did not create (gateway)");
         assertThat(files()).containsOnlyKeys("gateway/cert.pem");
     }
 
     @Test
-    void manyRunsAtOnce_agree() throws Exception {
+    void concurrentRuns_writeTheFilesOnlyOnce() throws Exception {
         Callable<List<Path>> run = () -> DevCerts.in(dir, clock).issue(ALPHA);
         var threads = Executors.newFixedThreadPool(4);
         try {
-            int wrote = 0;
+            int runsThatWrote = 0;
             for (Future<List<Path>> result : threads.invokeAll(List.of(run, run, run, run))) {
-                wrote += result.get().isEmpty() ? 0 : 1;
+                runsThatWrote += result.get().isEmpty() ? 0 : 1;
             }
-            assertThat(wrote).isEqualTo(1);
+            assertThat(runsThatWrote).isEqualTo(1);
         } finally {
             threads.shutdown();
         }
     }
 
     @Test
-    void aNode_isWhatTheGatewayExpects() throws Exception {
+    void nodeCredentials_meetTheGatewaysRequirements() throws Exception {
         certs.issue(ALPHA);
-        Member node = alpha().node(2);
+        DevCredentials node = alpha().node(2);
         X509Certificate certificate = node.credential().certificate();
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
 
@@ -318,8 +323,8 @@ class DevCertsTest {
         assertThat(certificate.getSerialNumber().signum()).isEqualTo(1);
         assertThat(certificate.getNotBefore()).isEqualTo(now.minusSeconds(60));
         assertThat(certificate.getNotAfter()).isEqualTo(now.plus(Duration.ofDays(30)));
-        Trust.path(published("alpha/ca.pem"), now, certificate);
-        assertThatThrownBy(() -> Trust.path(published("gateway/ca.pem"), now, certificate))
+        Verifiers.path(published("alpha/ca.pem"), now, certificate);
+        assertThatThrownBy(() -> Verifiers.path(published("gateway/ca.pem"), now, certificate))
                 .isInstanceOf(CertPathValidatorException.class);
 
         JWTClaimsSet claims = assertBound(alpha(), node);
@@ -336,7 +341,7 @@ class DevCertsTest {
     void theOperator_isNamedAdmin() throws Exception {
         certs.issue(ALPHA);
 
-        Member operator = alpha().operator();
+        DevCredentials operator = alpha().operator();
 
         assertThat(operator.credential().certificate().getSubjectAlternativeNames())
                 .containsExactly(List.of(6, "spiffe://rollcall.dev/ns/alpha/operator/admin"));
@@ -345,14 +350,14 @@ class DevCertsTest {
     }
 
     @Test
-    void theServer_isThisMachine() throws Exception {
+    void theServerCertificate_isValidForLocalhost() throws Exception {
         certs.issue(ALPHA);
         X509Certificate server = certs.server().certificate();
 
         assertThat(server.getSubjectAlternativeNames())
                 .containsExactly(List.of(2, "localhost"), List.of(7, "127.0.0.1"), List.of(7, "0:0:0:0:0:0:0:1"));
         assertThat(server.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
-        Trust.path(published("gateway/ca.pem"), clock.instant(), server);
+        Verifiers.path(published("gateway/ca.pem"), clock.instant(), server);
     }
 
     @Test
@@ -378,7 +383,7 @@ class DevCertsTest {
     }
 
     @Test
-    void open_needsARun() {
+    void open_failsUnlessCertificatesWereIssued() {
         assertThatThrownBy(() -> DevCerts.open(dir))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("run scripts/dev-certs");
@@ -389,18 +394,21 @@ class DevCertsTest {
     }
 
     @Test
-    void tooManyNodes_areRefusedOverSeveralRuns() {
+    void theNodeLimit_appliesAcrossRanges() {
         assertThatThrownBy(() -> certs.issue(NodeRange.of("alpha", 1, 10_000), NodeRange.of("alpha", 20_000, 20_000)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("namespace alpha: 10001 nodes (expected: at most 10000)");
+                .hasMessage("namespace alpha is too large: 10001 nodes (expected: at most 10000)");
     }
 
-    /** The token verifies against the published keys and belongs to the certificate beside it. */
-    private JWTClaimsSet assertBound(DevNamespace namespace, Member member) throws Exception {
+    /**
+     * Asserts that the token verifies against the namespace's jwks.json, and that the token is bound to the certificate
+     * in {@code credentials}. Returns the token's claims.
+     */
+    private JWTClaimsSet assertBound(DevNamespace namespace, DevCredentials credentials) throws Exception {
         String jwks = Files.readString(dir.resolve(namespace.name() + "/jwks.json"));
-        JWTClaimsSet claims = Trust.token(jwks, member.token());
+        JWTClaimsSet claims = Verifiers.token(jwks, credentials.token());
         assertThat(claims.getClaim("cnf"))
-                .isEqualTo(Map.of("x5t#S256", member.credential().thumbprint()));
+                .isEqualTo(Map.of("x5t#S256", credentials.credential().thumbprint()));
         return claims;
     }
 

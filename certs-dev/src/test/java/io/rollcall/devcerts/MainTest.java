@@ -25,7 +25,7 @@ class MainTest {
     Path dir;
 
     @Test
-    void withoutNamespaces_makesAlphaAndBeta() {
+    void withoutNamespaces_createsAlphaAndBeta() {
         assertThat(run(dir.toString())).isZero();
         assertThat(out.toString()).contains("Wrote 54 files").contains("alpha (nodes: 5), beta (nodes: 5)");
 
@@ -55,27 +55,27 @@ class MainTest {
         alpha            | expected: NAME:FIRST-LAST
         alpha:1          | expected: NAME:FIRST-LAST
         alpha:-1-5       | expected: NAME:FIRST-LAST
-        alpha:0-5        | expected: 1..2147483647
-        alpha:1-2147483648 | expected: 1..2147483647
-        alpha:5-4        | not below the first, which is 5
+        alpha:0-5        | expected: 1 to 2147483647
+        alpha:1-2147483648 | expected: 1 to 2147483647
+        alpha:5-4        | at least the first node ID, 5
         alpha:1-10001    | 10001 nodes (expected: at most 10000)
         gateway:1-5      | reserved
-        Alpha:1-5        | 1 to 63 of a-z
-        -a:1-5           | 1 to 63 of a-z
-        a-:1-5           | 1 to 63 of a-z
-        ../a:1-5         | 1 to 63 of a-z
+        Alpha:1-5        | 1 to 63 lowercase letters
+        -a:1-5           | 1 to 63 lowercase letters
+        a-:1-5           | 1 to 63 lowercase letters
+        ../a:1-5         | 1 to 63 lowercase letters
         """)
-    void aBadNamespace_isRefusedInASentence(String argument, String sentence) throws Exception {
+    void anInvalidNamespace_isRefusedWithAClearMessage(String argument, String message) throws Exception {
         assertThat(run(dir.toString(), "--namespace=" + argument)).isEqualTo(2);
 
-        assertThat(err.toString()).startsWith("dev-certs: ").contains(sentence).doesNotContain("Exception");
+        assertThat(err.toString()).startsWith("dev-certs: ").contains(message).doesNotContain("Exception");
         try (var files = Files.list(dir)) {
             assertThat(files).isEmpty();
         }
     }
 
     @Test
-    void aNameOf63_isTheLongest() {
+    void aNamespaceName_isLimitedTo63Characters() {
         assertThat(run(dir.toString(), "--namespace", "a".repeat(63) + ":1-1"))
                 .as(err.toString())
                 .isZero();
@@ -91,7 +91,7 @@ class MainTest {
     }
 
     @Test
-    void aFileInTheWay_isNamed() throws Exception {
+    void aRegularFileAsDirectory_isReportedWithItsPath() throws Exception {
         Path file = Files.createFile(dir.resolve("file"));
 
         assertThat(run(file.toString())).isEqualTo(1);
@@ -99,7 +99,7 @@ class MainTest {
     }
 
     @Test
-    void whateverIsThrown_isToldInASentence_withoutItsTrace() {
+    void anUnexpectedThrowable_isReportedInOneLineWithoutAStackTrace() {
         assertThat(runWith(new ThrowingClock(new NoClassDefFoundError("x/Y")))).isEqualTo(1);
         assertThat(err.toString())
                 .startsWith("dev-certs: unexpected java.lang.NoClassDefFoundError: x/Y at ")

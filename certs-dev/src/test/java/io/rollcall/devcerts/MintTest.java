@@ -22,7 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The odd material that other modules' tests ask for is as odd as they asked, and otherwise sound. */
+/**
+ * Tests in other modules use dev-certs to create deliberately unusual certificates and tokens, such as expired ones.
+ * This class verifies that those credentials have the requested properties and are valid in all other respects.
+ */
 class MintTest {
     private final TestClock clock = new TestClock(DevCertsTest.NOW);
     private DevNamespace alpha;
@@ -45,11 +48,11 @@ class MintTest {
                 .containsExactly(
                         List.of(6, "spiffe://rollcall.dev/ns/alpha/node/7"),
                         List.of(6, "spiffe://rollcall.dev/ns/beta/node/7"));
-        Trust.path(alpha.issuer().authority(), clock.instant(), certificate);
+        Verifiers.path(alpha.issuer().authority(), clock.instant(), certificate);
     }
 
     @Test
-    void aCertificate_canHaveNoNameNoUseAndNoPurpose() throws Exception {
+    void aCertificate_canOmitSansAndKeyUsages() throws Exception {
         X509Certificate certificate =
                 certificate(alpha.nodeSpec(7).withoutNames().keyUses().purposes());
 
@@ -59,7 +62,7 @@ class MintTest {
     }
 
     @Test
-    void aCertificate_canBeACaOrAnotherKind() throws Exception {
+    void aCertificate_canHaveCustomExtensions() throws Exception {
         X509Certificate certificate = certificate(alpha.nodeSpec(7)
                 .asAuthority(3)
                 .subject("CN=odd")
@@ -76,19 +79,19 @@ class MintTest {
     }
 
     @Test
-    void aCertificate_canBeOver() {
+    void aCertificate_canBeExpired() {
         X509Certificate certificate = certificate(alpha.nodeSpec(7)
                 .validity(
                         clock.instant().minus(Duration.ofDays(2)),
                         clock.instant().minus(Duration.ofDays(1))));
 
-        assertThatThrownBy(() -> Trust.path(alpha.issuer().authority(), clock.instant(), certificate))
+        assertThatThrownBy(() -> Verifiers.path(alpha.issuer().authority(), clock.instant(), certificate))
                 .isInstanceOf(CertPathValidatorException.class)
                 .hasMessageContaining("validity check failed");
     }
 
     @Test
-    void aCertificate_canKeepItsKeys() {
+    void aCertificate_canUseAGivenKeyPair() {
         var keys = Keys.generate();
 
         assertThat(certificate(alpha.nodeSpec(7).keys(keys)).getPublicKey()).isEqualTo(keys.getPublic());
@@ -96,49 +99,49 @@ class MintTest {
     }
 
     @Test
-    void aCaOfTheSameName_isAnotherCa() {
+    void aDifferentCaWithTheSameName_isNotTrusted() {
         CertificateIssuer impostor = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
         X509Certificate certificate = impostor.certificate(alpha.nodeSpec(7)).certificate();
 
         assertThat(certificate.getIssuerX500Principal())
                 .isEqualTo(alpha.issuer().authority().getSubjectX500Principal());
-        assertThatThrownBy(() -> Trust.path(alpha.issuer().authority(), clock.instant(), certificate))
+        assertThatThrownBy(() -> Verifiers.path(alpha.issuer().authority(), clock.instant(), certificate))
                 .isInstanceOf(CertPathValidatorException.class);
     }
 
     @Test
-    void aCa_canShowItself() throws Exception {
+    void aClientCertificate_canBeSelfSigned() throws Exception {
         Credential impostor =
                 CertificateIssuer.selfSigned(alpha.nodeSpec(7), clock).credential();
 
         assertThat(CredentialFiles.matches(impostor)).isTrue();
-        Trust.path(impostor.certificate(), clock.instant(), impostor.certificate());
+        Verifiers.path(impostor.certificate(), clock.instant(), impostor.certificate());
     }
 
     @Test
-    void aCaBelowACa_isRefusedForItsPathLength() throws Exception {
+    void anIntermediateCa_isRefusedIfItExceedsThePathLength() throws Exception {
         CertificateSpec ca = CertificateSpec.authority("upper");
 
-        assertThat(pathBelow(ca.asAuthority(1))).isNull();
-        assertThat(pathBelow(ca)).hasMessageContaining("pathLenConstraint");
+        assertThat(validateChainBelow(ca.asAuthority(1))).isNull();
+        assertThat(validateChainBelow(ca)).hasMessageContaining("pathLenConstraint");
     }
 
     @Test
-    void aRevokedCertificate_isOnTheList() throws Exception {
+    void aRevokedCertificate_isListedInTheCrl() throws Exception {
         X509Certificate good = certificate(alpha.nodeSpec(7));
-        X509Certificate withdrawn = certificate(alpha.nodeSpec(8));
+        X509Certificate revoked = certificate(alpha.nodeSpec(8));
         X509Certificate ca = alpha.issuer().authority();
-        String list = alpha.issuer().revocationList(withdrawn);
+        String crl = alpha.issuer().revocationList(revoked);
 
-        Trust.pathAndList(ca, clock.instant(), list, good);
-        assertThatThrownBy(() -> Trust.pathAndList(ca, clock.instant(), list, withdrawn))
+        Verifiers.pathWithCrl(ca, clock.instant(), crl, good);
+        assertThatThrownBy(() -> Verifiers.pathWithCrl(ca, clock.instant(), crl, revoked))
                 .isInstanceOf(CertPathValidatorException.class)
                 .hasMessageContaining("revoked");
     }
 
     @Test
-    void aToken_canSayAnything() throws Exception {
-        Member node = alpha.mint(alpha.nodeSpec(7));
+    void aToken_canHaveArbitraryClaimsAndHeaders() throws Exception {
+        DevCredentials node = alpha.mint(alpha.nodeSpec(7));
         TokenSpec spec = alpha.tokens().specFor(node.credential().certificate());
         String token = alpha.tokens()
                 .token(spec.subject("someone")
@@ -150,7 +153,7 @@ class MintTest {
                         .claim("admin", true)
                         .header("jku", "https://example.org/keys"));
 
-        var claims = Trust.token(alpha.tokens().jwks(), token);
+        var claims = Verifiers.token(alpha.tokens().jwks(), token);
         assertThat(claims.getSubject()).isEqualTo("someone");
         assertThat(claims.getAudience()).containsExactly("elsewhere");
         assertThat(claims.getIssueTime())
@@ -161,7 +164,7 @@ class MintTest {
     }
 
     @Test
-    void aToken_canBeAnythingAtAll_andYetBeSigned() throws Exception {
+    void aTokenWithAMalformedPayload_canBeSigned() throws Exception {
         SignedJWT token = SignedJWT.parse(alpha.tokens().signed("{\"alg\":\"ES256\"}", "no JSON"));
 
         assertThat(token.verify(new ECDSAVerifier(alpha.tokens().publicKey()))).isTrue();
@@ -170,23 +173,23 @@ class MintTest {
 
     @Test
     void aToken_canBeBoundToAnotherCertificate() throws Exception {
-        Credential mine = alpha.issuer().certificate(alpha.nodeSpec(7));
+        Credential own = alpha.issuer().certificate(alpha.nodeSpec(7));
         Credential other = alpha.issuer().certificate(alpha.nodeSpec(8));
         String token =
-                alpha.tokens().token(alpha.tokens().specFor(mine.certificate()).boundTo(other.certificate()));
+                alpha.tokens().token(alpha.tokens().specFor(own.certificate()).boundTo(other.certificate()));
 
-        var claims = Trust.token(alpha.tokens().jwks(), token);
+        var claims = Verifiers.token(alpha.tokens().jwks(), token);
         assertThat(claims.getSubject()).isEqualTo(alpha.name().node(7));
         assertThat(claims.getClaim("cnf")).isEqualTo(Map.of("x5t#S256", other.thumbprint()));
     }
 
     @Test
-    void aToken_canBeSignedByAnotherNamespace_evenUnderThisOnesKeyId() {
+    void aToken_canBeSignedByAnotherNamespace_withTheOriginalKeyId() {
         TokenSpec spec = alpha.tokens()
                 .specFor(alpha.mint(alpha.nodeSpec(7)).credential().certificate());
         String forged = beta.tokens().token(spec);
 
-        assertThatThrownBy(() -> Trust.token(alpha.tokens().jwks(), forged))
+        assertThatThrownBy(() -> Verifiers.token(alpha.tokens().jwks(), forged))
                 .isInstanceOf(BadJOSEException.class)
                 .hasMessageContaining("Invalid signature");
     }
@@ -210,9 +213,11 @@ class MintTest {
 
     @Test
     void secrets_areNotPrinted() {
-        Member node = alpha.mint(alpha.nodeSpec(7));
+        DevCredentials node = alpha.mint(alpha.nodeSpec(7));
 
-        assertThat(node.toString()).doesNotContain(node.token()).isEqualTo("Member[Credential[CN=node-7, O=alpha]]");
+        assertThat(node.toString())
+                .doesNotContain(node.token())
+                .isEqualTo("DevCredentials[Credential[CN=node-7, O=alpha]]");
     }
 
     private X509Certificate certificate(CertificateSpec spec) {
@@ -226,16 +231,20 @@ class MintTest {
                 .getName();
     }
 
-    /** What the JDK holds against a leaf below a CA below {@code ca}; null for nothing. */
-    private Exception pathBelow(CertificateSpec ca) throws Exception {
-        // One more on top, because the JDK takes an anchor at its word and looks at path lengths below it only.
+    /**
+     * Creates a CA from the spec {@code ca}, uses that CA to issue an intermediate CA with a leaf certificate, and
+     * validates the resulting chain. Returns the JDK's validation error, or null if the chain is valid.
+     */
+    private Exception validateChainBelow(CertificateSpec ca) throws Exception {
+        // The JDK does not enforce the path length constraint of a trust anchor, so the CA under test must not be the
+        // anchor. Create a separate root CA as the anchor, and make the CA under test an intermediate below that root.
         CertificateIssuer top =
                 CertificateIssuer.selfSigned(CertificateSpec.authority("top").asAuthority(5), clock);
         CertificateIssuer upper = CertificateIssuer.of(top.certificate(ca), clock);
         CertificateIssuer lower = CertificateIssuer.of(upper.certificate(CertificateSpec.authority("lower")), clock);
         X509Certificate leaf = lower.certificate(alpha.nodeSpec(7)).certificate();
         try {
-            Trust.path(top.authority(), clock.instant(), leaf, lower.authority(), upper.authority());
+            Verifiers.path(top.authority(), clock.instant(), leaf, lower.authority(), upper.authority());
             return null;
         } catch (CertPathValidatorException e) {
             return e;

@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Everybody may use this module, so it uses nobody. */
+/** Checks that this module depends only on the JDK, so that every other module can use it. */
 @AnalyzeClasses(packages = "io.rollcall", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
@@ -16,7 +16,7 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule needsTheJdkAlone = classes()
+    static final ArchRule common_dependsOnlyOnTheJdk = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "javax..", "org.jspecify..", "io.rollcall..");

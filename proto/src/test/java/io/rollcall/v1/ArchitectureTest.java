@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The contract: generated code, and what that needs. */
+/** Checks that the protocol module depends only on the libraries that its generated code needs. */
 @AnalyzeClasses(packages = "io.rollcall.v1", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
@@ -16,7 +16,7 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule needsProtobufAndGrpcAlone = classes()
+    static final ArchRule module_dependsOnlyOnProtobufAndGrpc = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "javax..", "com.google..", "io.grpc..", "io.rollcall.v1..");

@@ -16,19 +16,22 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes in the field speak these numbers: the golden file {@code wire.txt} holds every field and method, and a change
- * of it is a decision, not an accident.
+ * Guards the wire format that deployed nodes depend on. The golden file {@code wire.txt} lists every field and method,
+ * so that the format cannot change by accident.
  */
 class WireTest {
     private static final ServiceDescriptor SERVICE =
             GatewayProto.getDescriptor().findServiceByName("GatewayService");
 
-    /** Which node to leave out of a list, and whom somebody saw elected: any of the namespace. */
-    private static final List<String> MEANT_OTHERWISE =
+    /**
+     * The request fields that hold a node id but do not have the {@code subject} option, which marks the node that a
+     * request acts on. A caller may set these fields to the id of any node in the namespace.
+     */
+    private static final List<String> NON_SUBJECT_NODE_IDS =
             List.of("GetNodesRequest.requesting_node_id", "UpdateLeaderRequest.leader_id");
 
     @Test
-    void theWire_isTheGoldenOne() throws IOException {
+    void wireFormat_matchesTheGoldenFile() throws IOException {
         assertThat(describe()).isEqualTo(golden());
     }
 
@@ -47,7 +50,7 @@ class WireTest {
     }
 
     @Test
-    void everyMethod_saysWhoMayCallIt() {
+    void everyMethod_declaresAPermission() {
         for (MethodDescriptor method : SERVICE.getMethods()) {
             assertThat(method.getOptions().getExtension(GatewayProto.permission))
                     .as(method.getName())
@@ -56,7 +59,7 @@ class WireTest {
     }
 
     @Test
-    void everyMethod_saysWhatItIsToTheLimits() {
+    void everyMethod_declaresATrafficClass() {
         for (MethodDescriptor method : SERVICE.getMethods()) {
             assertThat(method.getOptions().getExtension(GatewayProto.traffic))
                     .as(method.getName())
@@ -73,9 +76,13 @@ class WireTest {
         }
     }
 
-    /** A new request that names a node says whether that is whom it is about, or it stands in the list above. */
+    /**
+     * Verifies that every node id field in a request either has the {@code subject} option or is listed in
+     * {@link #NON_SUBJECT_NODE_IDS}. The {@code subject} option makes the gateway check the field against the caller's
+     * certificate.
+     */
     @Test
-    void everyNodeIdOfARequest_isItsSubject_orMeantOtherwise() {
+    void everyNodeIdInARequest_isItsSubject_orAListedException() {
         List<String> others = new ArrayList<>();
         for (MethodDescriptor method : SERVICE.getMethods()) {
             for (FieldDescriptor field : method.getInputType().getFields()) {
@@ -86,19 +93,19 @@ class WireTest {
                 }
             }
         }
-        assertThat(others).containsExactlyInAnyOrderElementsOf(MEANT_OTHERWISE);
+        assertThat(others).containsExactlyInAnyOrderElementsOf(NON_SUBJECT_NODE_IDS);
     }
 
     @Test
-    void whatIsForANodeAboutItself_namesThatNode() {
+    void methodsRestrictedToTheNodeItself_haveExactlyOneSubjectField() {
         for (MethodDescriptor method : SERVICE.getMethods()) {
             Permission permission = method.getOptions().getExtension(GatewayProto.permission);
-            boolean isAboutItself =
+            boolean isSelfOnly =
                     permission == Permission.NODE_ITSELF || permission == Permission.NODE_ITSELF_OR_OPERATOR;
             assertThat(method.getInputType().getFields().stream()
                             .filter(field -> field.getOptions().getExtension(GatewayProto.subject)))
                     .as(method.getName())
-                    .hasSize(isAboutItself ? 1 : 0);
+                    .hasSize(isSelfOnly ? 1 : 0);
         }
     }
 

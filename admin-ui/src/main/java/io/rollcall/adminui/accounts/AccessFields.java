@@ -8,48 +8,56 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The fields of a form that give access, as sent.
+ * The values of the form fields that select a role and the namespaces in which the role applies. The account form and
+ * the API token form share these fields. The values are kept exactly as the user submitted them.
  *
- * @param role a role's word
+ * @param role the label of a role, such as {@code viewer}
  * @param scope {@value #ALL} or {@value #NAMED}
- * @param namespaces names between spaces or commas, if named
+ * @param namespaces namespace names separated by spaces or commas; used if the scope is {@value #NAMED}
  */
 public record AccessFields(String role, String scope, String namespaces) {
 
     public static final String ALL = "all";
     public static final String NAMED = "named";
 
-    /** The least access, for an empty form. */
-    static final AccessFields LEAST = new AccessFields(Role.VIEWER.word(), NAMED, "");
+    /** The values with which a new form starts. They grant the least privilege: the viewer role and no namespaces. */
+    static final AccessFields DEFAULTS = new AccessFields(Role.VIEWER.label(), NAMED, "");
 
-    /** Returns the fields that gave this access; an account has one role. */
+    /**
+     * Returns the field values that represent an account's role and namespaces. An account has the same role in all of
+     * its namespaces, so one role field is enough.
+     */
     static AccessFields of(Access access) {
-        Role everywhere = access.everywhere();
-        return everywhere == null
+        Role globalRole = access.everywhere();
+        return globalRole == null
                 ? new AccessFields(
-                        access.namespaces().values().iterator().next().word(),
+                        access.namespaces().values().iterator().next().label(),
                         NAMED,
                         String.join(" ", access.namespaces().keySet()))
-                : new AccessFields(everywhere.word(), ALL, "");
+                : new AccessFields(globalRole.label(), ALL, "");
     }
 
-    static AccessFields in(Context ctx) {
-        return new AccessFields(text(ctx, "role"), text(ctx, "scope"), text(ctx, "namespaces"));
+    static AccessFields from(Context ctx) {
+        return new AccessFields(formValue(ctx, "role"), formValue(ctx, "scope"), formValue(ctx, "namespaces"));
     }
 
-    static String text(Context ctx, String field) {
+    static String formValue(Context ctx, String field) {
         return Objects.requireNonNullElse(ctx.formParam(field), "").strip();
     }
 
-    /** The roles to choose from. */
+    /** Returns the roles that the form offers. */
     public List<Role> roles() {
         return List.of(Role.values());
     }
 
-    /** @throws IllegalArgumentException with a sentence for the user */
-    Access access() {
+    /**
+     * Converts the submitted fields to an {@link Access}.
+     *
+     * @throws IllegalArgumentException if the fields are invalid; the message is suitable for display to the user
+     */
+    Access toAccess() {
         Role chosen = roles().stream()
-                .filter(one -> one.word().equals(role))
+                .filter(candidate -> candidate.label().equals(role))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("Choose a role."));
         List<String> names = Arrays.stream(namespaces.split("[\\s,]+"))
@@ -57,12 +65,13 @@ public record AccessFields(String role, String scope, String namespaces) {
                 .toList();
         if (scope.equals(ALL)) {
             if (!names.isEmpty()) {
-                throw new IllegalArgumentException("Leave the names out, or choose that only they are meant.");
+                throw new IllegalArgumentException(
+                        "To grant access to all namespaces, leave the namespace list empty.");
             }
             return Access.everywhere(chosen);
         }
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("Name at least one namespace, or choose all of them.");
+            throw new IllegalArgumentException("Enter at least one namespace, or choose all namespaces.");
         }
         return Access.in(names, chosen);
     }

@@ -3,11 +3,12 @@ package io.rollcall.adminui.accounts;
 import io.rollcall.adminui.viewer.Access;
 
 /**
- * Someone who may sign in with a password.
+ * A console user who signs in with a password. This record is stored as JSON, so renaming a component changes the
+ * stored format.
  *
- * @param password its hash: Argon2id, or that of a {@link OneTimePassword}
- * @param version another after each change, also when an account is removed and made again; sessions of an earlier
- *     version have ended
+ * @param password the password hash, which is either Argon2id or the hash of a {@link OneTimePassword}
+ * @param version a random value that is regenerated whenever the account is modified or recreated. A session is valid
+ *     only while the account has the version that it had at sign-in.
  */
 public record Account(String name, Access access, String password, String version) {
 
@@ -16,9 +17,9 @@ public record Account(String name, Access access, String password, String versio
         return OneTimePassword.isHash(password);
     }
 
-    /** Keeps the hash out of logs. */
+    /** Omits the password hash, so that it cannot end up in a log. */
     @Override
     public String toString() {
-        return "Account[" + name + ", " + access.words() + "]";
+        return "Account[" + name + ", " + access.describe() + "]";
     }
 }

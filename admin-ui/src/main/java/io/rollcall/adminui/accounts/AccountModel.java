@@ -1,11 +1,12 @@
 package io.rollcall.adminui.accounts;
 
 /**
- * The content of the page of one account.
+ * The view model of the page that edits one account.
  *
- * @param csrf the session's token
- * @param isLastManager whether it can be neither removed nor limited
- * @param access as entered
- * @param refusal why it was not changed; may be empty
+ * @param csrf the session's CSRF token
+ * @param isLastManager whether this is the only account that can manage accounts, in which case it cannot be removed or
+ *     demoted
+ * @param access the values of the form fields for the role and its namespaces
+ * @param refusal the reason why the change was refused, or empty if there is no error
  */
 public record AccountModel(String csrf, Account account, boolean isLastManager, AccessFields access, String refusal) {}

@@ -12,52 +12,52 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The accounts of the console. There is always one that manages the others. Thread-safe.
+ * Stores the console's accounts and verifies their passwords. The last account that can manage accounts cannot be
+ * removed or demoted. Thread-safe.
  *
- * <p>Each change ends the account's sessions (see {@link Account#version}).
+ * <p>Any change to an account invalidates its sessions (see {@link Account#version}).
  */
 public final class Accounts {
 
-    /** The minimum length of a password that its user chooses. */
-    public static final int SHORTEST_PASSWORD = 12;
+    /** The minimum length of a user-chosen password. */
+    public static final int MIN_PASSWORD_LENGTH = 12;
 
-    public static final int LONGEST_PASSWORD = 200;
+    public static final int MAX_PASSWORD_LENGTH = 200;
 
-    /** Also the form of an e-mail address. */
+    /** The pattern for valid user names. It allows an email address to be used as a name. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@+-]{0,63}");
 
     private final StoredRecords<Account> accounts;
     private final SecureRandom random;
     private final PasswordHasher hasher;
-    private final FirstAdministrator first;
+    private final FirstAdministrator firstAdministrator;
 
-    private Accounts(StoredRecords<Account> accounts, SecureRandom random, FirstAdministrator first) {
+    private Accounts(StoredRecords<Account> accounts, SecureRandom random, FirstAdministrator firstAdministrator) {
         this.accounts = accounts;
         this.random = random;
         this.hasher = new PasswordHasher(random);
-        this.first = first;
+        this.firstAdministrator = firstAdministrator;
     }
 
     /**
-     * Reads the accounts, and creates the first administrator if there is none.
+     * Loads the accounts, and creates the first administrator if there are none.
      *
-     * @param dataDir for the file with the first administrator's one-time password
-     * @throws IOException if the store or the files cannot be used, or are damaged
+     * @param dataDir the directory for the file that holds the first administrator's one-time password
+     * @throws IOException if the store or the files are inaccessible or corrupt
      */
     public static Accounts open(ConsoleStore store, Path dataDir, SecureRandom random) throws IOException {
         StoredRecords<Account> accounts = new StoredRecords<>(store, ConsoleStore.Kind.ACCOUNT, Account.class);
-        FirstAdministrator first = new FirstAdministrator(dataDir);
-        Accounts opened = new Accounts(accounts, random, first);
-        first.prepare(opened, random);
+        FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir);
+        Accounts opened = new Accounts(accounts, random, firstAdministrator);
+        firstAdministrator.prepare(opened, random);
         return opened;
     }
 
-    /** Returns whether an account may have this name. */
-    static boolean isName(String name) {
+    static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
     }
 
-    /** Returns all, by name. */
+    /** Returns all accounts, sorted by name. */
     public List<Account> all() {
         return accounts.all().stream()
                 .sorted(Comparator.comparing(Account::name))
@@ -69,87 +69,93 @@ public final class Accounts {
     }
 
     /**
-     * Returns the account if the password is right. Takes as long for an unknown name as for a wrong password.
+     * Returns the account if the password is correct. An unknown name takes as long to check as a wrong password.
      *
-     * @param isKnown whether the client has signed in before, and need not wait for unknown clients
-     * @throws PasswordHasher.Busy if too many passwords are being checked
+     * @param isKnownClient whether a user has signed in from this client before; such clients have their own queue for
+     *     password checks, so a flood of other sign-ins does not delay them
+     * @throws PasswordHasher.BusyException if too many password checks are in progress
      */
-    public Optional<Account> verify(String name, String password, boolean isKnown) {
+    public Optional<Account> verify(String name, String password, boolean isKnownClient) {
         Optional<Account> account = find(name);
         String hash = account.map(Account::password).orElse("");
-        // The costly check comes first, for every name.
-        boolean matches = password.length() <= LONGEST_PASSWORD && hasher.matches(password, hash, isKnown);
+        // Run the slow Argon2 check even if the account does not exist, so that the response time does not reveal which
+        // accounts exist.
+        boolean matches = password.length() <= MAX_PASSWORD_LENGTH && hasher.matches(password, hash, isKnownClient);
         return account.filter(found -> matches || OneTimePassword.matches(password, hash));
     }
 
-    /** Returns whether this is the user's one-time password, which they must replace by another. */
+    /** Returns whether the password is the user's current one-time password. */
     public boolean isOneTimePassword(String name, String password) {
         return find(name)
                 .filter(account -> OneTimePassword.matches(password, account.password()))
                 .isPresent();
     }
 
-    /** Returns the file with the first administrator's one-time password, until it is changed. */
+    /**
+     * Returns the file that holds the first administrator's one-time password, or empty if that password has been
+     * changed.
+     */
     public Optional<Path> passwordFile() {
-        return first.passwordFile();
+        return firstAdministrator.passwordFile();
     }
 
-    /** Sets a password that its user has chosen. */
+    /** Sets a user-chosen password and returns the updated account. */
     public Account choosePassword(String name, String password) throws IOException {
         String hash = hasher.hash(password);
         synchronized (this) {
-            Account changed = put(name, existing(name).access(), hash);
-            first.passwordChanged(name);
+            Account changed = put(name, requireAccount(name).access(), hash);
+            firstAdministrator.passwordChanged(name);
             return changed;
         }
     }
 
     /**
-     * Adds an account, or gives an existing one this access and another password.
+     * Creates an account, or replaces an existing one. The account gets the given roles and a new one-time password.
      *
-     * @return its one-time password
+     * @return the one-time password
      */
     synchronized String issuePassword(String name, Access access) throws IOException {
-        requireManagerBeside(name, access);
-        String password = OneTimePassword.fresh(random);
+        requireRemainingManager(name, access);
+        String password = OneTimePassword.generate(random);
         put(name, access, OneTimePassword.hash(password));
-        first.passwordChanged(name);
+        firstAdministrator.passwordChanged(name);
         return password;
     }
 
     synchronized void setAccess(String name, Access access) throws IOException {
-        requireManagerBeside(name, access);
-        put(name, access, existing(name).password());
+        requireRemainingManager(name, access);
+        put(name, access, requireAccount(name).password());
     }
 
     synchronized void remove(String name) throws IOException {
         if (isLastManager(name)) {
-            throw new IllegalStateException("nobody could manage accounts without " + name);
+            throw new IllegalStateException("cannot remove the last account that can manage accounts: " + name);
         }
         accounts.remove(name);
-        first.passwordChanged(name);
+        firstAdministrator.passwordChanged(name);
     }
 
-    /** Returns whether no other account manages accounts. */
+    /** Returns whether the named account is the only one that can manage accounts. Also true if no account can. */
     boolean isLastManager(String name) {
-        return all().stream().filter(one -> one.access().managesAccounts()).allMatch(one -> one.name()
-                .equals(name));
+        return all().stream()
+                .filter(account -> account.access().canManageAccounts())
+                .allMatch(account -> account.name().equals(name));
     }
 
-    /** Adds or replaces an account at the start, with the hash of its password. */
+    /** Creates or replaces an account. The account gets a new version, which invalidates its existing sessions. */
     synchronized Account put(String name, Access access, String hash) throws IOException {
-        Account account = new Account(name, access, hash, Secrets.fresh(random));
+        Account account = new Account(name, access, hash, Secrets.generate(random));
         accounts.put(name, account);
         return account;
     }
 
-    private void requireManagerBeside(String name, Access access) {
-        if (!access.managesAccounts() && isLastManager(name)) {
-            throw new IllegalStateException("nobody could manage accounts if " + name + " did not");
+    private void requireRemainingManager(String name, Access access) {
+        if (!access.canManageAccounts() && isLastManager(name)) {
+            throw new IllegalStateException("cannot demote the last account that can manage accounts: " + name);
         }
     }
 
-    private Account existing(String name) {
+    private Account requireAccount(String name) {
         return find(name).orElseThrow(() -> new IllegalStateException("the account " + name + " was removed"));
     }
 }

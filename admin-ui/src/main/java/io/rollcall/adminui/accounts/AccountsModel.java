@@ -1,26 +1,23 @@
 package io.rollcall.adminui.accounts;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the page of all accounts.
+ * The view model of the page that lists all accounts.
  *
- * @param gateway whose console it is
- * @param user who looks at it
- * @param csrf the session's token
- * @param issued the one-time password just made
- * @param name as entered for a new account
- * @param access as entered for a new account
- * @param refusal why it was not added; may be empty
+ * @param user the name of the signed-in user
+ * @param csrf the session's CSRF token
+ * @param issued the one-time password that this request generated, or null if there is none
+ * @param name the user name entered in the form for a new account
+ * @param access the role and namespaces entered in the form for a new account
+ * @param refusal the reason why the account was not added, or empty if there is no error
  */
 public record AccountsModel(
-        GatewayView gateway,
         String user,
         String csrf,
         List<Account> accounts,
-        @Nullable Issued issued,
+        @Nullable IssuedSecret issued,
         String name,
         AccessFields access,
         String refusal) {}

@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
@@ -15,14 +16,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /accounts}: who may sign in, for administrators of all namespaces.
+ * Serves {@code /accounts}, the page for managing the console's accounts. It requires the administrator role in all
+ * namespaces.
  *
- * <p>An administrator of some namespaces does not see it: a name that is taken would tell of another tenant's people.
+ * <p>A user who administers only some namespaces cannot open the page, because even a "name already exists" error would
+ * reveal another tenant's users.
  */
 public final class AccountsPage {
 
     private static final String PATH = "/accounts";
-    private static final String ONE = PATH + "/{user}";
+    private static final String ACCOUNT_PATH = PATH + "/{user}";
 
     private final Accounts accounts;
     private final Pages pages;
@@ -37,15 +40,15 @@ public final class AccountsPage {
     public void register(RoutesConfig routes) {
         routes.before(PATH, AccountsPage::requireManager);
         routes.before(PATH + "/*", AccountsPage::requireManager);
-        routes.get(PATH, ctx -> showAll(ctx, null, "", AccessFields.LEAST, ""));
+        routes.get(PATH, ctx -> showList(ctx, null, "", AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::add);
-        routes.get(ONE, ctx -> {
-            Account account = wanted(ctx);
-            showOne(ctx, account, AccessFields.of(account.access()), "");
+        routes.get(ACCOUNT_PATH, ctx -> {
+            Account account = requestedAccount(ctx);
+            showAccount(ctx, account, AccessFields.of(account.access()), "");
         });
-        routes.post(ONE + "/access", this::changeAccess);
-        routes.post(ONE + "/password", this::resetPassword);
-        routes.post(ONE + "/remove", this::remove);
+        routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
+        routes.post(ACCOUNT_PATH + "/password", this::resetPassword);
+        routes.post(ACCOUNT_PATH + "/remove", this::remove);
     }
 
     private static void requireManager(Context ctx) {
@@ -53,62 +56,63 @@ public final class AccountsPage {
     }
 
     private void add(Context ctx) {
-        String name = AccessFields.text(ctx, "user").toLowerCase(Locale.ROOT);
-        AccessFields fields = AccessFields.in(ctx);
+        String name = AccessFields.formValue(ctx, "user").toLowerCase(Locale.ROOT);
+        AccessFields fields = AccessFields.from(ctx);
         try {
-            requireFree(name);
-            issue(ctx, "add-account", name, fields.access());
+            requireAvailableName(name);
+            issuePassword(ctx, "add-account", name, fields.toAccess());
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            showAll(ctx, null, name, fields, String.valueOf(e.getMessage()));
+            showList(ctx, null, name, fields, String.valueOf(e.getMessage()));
         }
     }
 
-    private void requireFree(String name) {
-        if (!Accounts.isName(name)) {
+    private void requireAvailableName(String name) {
+        if (!Accounts.isValidName(name)) {
             throw new IllegalArgumentException(
-                    "A user name has 1 to 64 letters, digits and . _ @ + -, and begins with" + " a letter or digit.");
+                    "A user name must have 1 to 64 characters (letters, digits and . _ @ + -)"
+                            + " and start with a letter or digit.");
         }
         if (accounts.find(name).isPresent()) {
-            throw new IllegalArgumentException("There is an account " + name + " already.");
+            throw new IllegalArgumentException("An account named " + name + " already exists.");
         }
     }
 
-    private void issue(Context ctx, String action, String name, Access access) {
-        String about = name + ": " + access.words();
+    private void issuePassword(Context ctx, String action, String name, Access access) {
+        String details = name + ": " + access.describe();
         String password =
-                actions.execute(ctx, new UserAction(action, about), () -> accounts.issuePassword(name, access));
-        showAll(ctx, new Issued(name, password), "", AccessFields.LEAST, "");
+                actions.execute(ctx, new UserAction(action, details), () -> accounts.issuePassword(name, access));
+        showList(ctx, new IssuedSecret(name, password), "", AccessFields.DEFAULTS, "");
     }
 
     private void changeAccess(Context ctx) {
-        Account account = wanted(ctx);
-        AccessFields fields = AccessFields.in(ctx);
+        Account account = requestedAccount(ctx);
+        AccessFields fields = AccessFields.from(ctx);
         try {
-            Access access = fields.access();
-            if (!access.managesAccounts()) {
+            Access access = fields.toAccess();
+            if (!access.canManageAccounts()) {
                 requireAnotherManager(account);
             }
-            String about = account.name() + ": " + access.words() + " (was "
-                    + account.access().words() + ")";
-            actions.execute(ctx, new UserAction("change-account", about), () -> {
+            String details = account.name() + ": " + access.describe() + " (was "
+                    + account.access().describe() + ")";
+            actions.execute(ctx, new UserAction("change-account", details), () -> {
                 accounts.setAccess(account.name(), access);
                 return access;
             });
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            showOne(ctx, account, fields, String.valueOf(e.getMessage()));
+            showAccount(ctx, account, fields, String.valueOf(e.getMessage()));
         }
     }
 
     private void resetPassword(Context ctx) {
-        Account account = wanted(ctx);
-        issue(ctx, "reset-password", account.name(), account.access());
+        Account account = requestedAccount(ctx);
+        issuePassword(ctx, "reset-password", account.name(), account.access());
     }
 
     private void remove(Context ctx) {
-        Account account = wanted(ctx);
+        Account account = requestedAccount(ctx);
         requireAnotherManager(account);
         actions.execute(ctx, new UserAction("remove-account", account.name()), () -> {
             accounts.remove(account.name());
@@ -119,37 +123,32 @@ public final class AccountsPage {
 
     private void requireAnotherManager(Account account) {
         if (accounts.isLastManager(account.name())) {
-            throw new ConflictResponse("Nobody could manage accounts without " + account.name()
-                    + ". Make another account administrator of all namespaces first.");
+            throw new ConflictResponse("The last account that can manage accounts is " + account.name()
+                    + ". Make another account an administrator of all namespaces first.");
         }
     }
 
-    private Account wanted(Context ctx) {
+    private Account requestedAccount(Context ctx) {
         return accounts.find(ctx.pathParam("user"))
-                .orElseThrow(() -> new NotFoundResponse("There is no account of this name, or not any more."));
+                .orElseThrow(
+                        () -> new NotFoundResponse("There is no account with this name. It may have been removed."));
     }
 
-    private void showAll(Context ctx, @Nullable Issued issued, String name, AccessFields access, String refusal) {
+    private void showList(
+            Context ctx, @Nullable IssuedSecret issued, String name, AccessFields access, String refusal) {
         PageUser user = PageUser.of(ctx).orElseThrow();
-        pages.still(
+        pages.renderStatic(
                 ctx,
                 "Accounts",
+                new ApiEquivalent("/api/v1/accounts"),
                 "accounts.jte",
-                new AccountsModel(
-                        Viewer.of(ctx).backend().gateway(),
-                        user.user(),
-                        user.csrf(),
-                        accounts.all(),
-                        issued,
-                        name,
-                        access,
-                        refusal));
+                new AccountsModel(user.user(), user.csrf(), accounts.all(), issued, name, access, refusal));
     }
 
-    private void showOne(Context ctx, Account account, AccessFields access, String refusal) {
+    private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
         boolean isLastManager = accounts.isLastManager(account.name());
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        pages.still(
+        pages.renderStatic(
                 ctx,
                 account.name(),
                 "account-edit.jte",

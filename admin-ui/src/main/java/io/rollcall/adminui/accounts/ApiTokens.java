@@ -14,68 +14,69 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The API tokens, stored under their fingerprints. Those that ended stay on view for 30 days. Thread-safe.
+ * Stores API tokens, keyed by the SHA-256 hashes of their secrets. Expired tokens remain listed for at least 30 days.
+ * Thread-safe.
  *
  * <pre>
- *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 ─▶ backup-job, viewer of alpha, until 2027-03-01
+ *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, roles, expiry time)
  * </pre>
  */
 public final class ApiTokens {
 
-    /** So that scanners for leaked secrets recognize one. */
+    /** A fixed prefix that lets secret scanners recognize a leaked token. */
     private static final String PREFIX = "rollcall_";
 
-    private static final Duration ON_VIEW = Duration.ofDays(30);
+    private static final Duration EXPIRED_RETENTION = Duration.ofDays(30);
 
     private final StoredRecords<ApiToken> tokens;
     private final SecureRandom random;
     private final Clock clock;
 
-    /** @throws IOException if the store cannot be read, or is damaged */
+    /** @throws IOException if the store is unreadable or corrupt */
     public ApiTokens(ConsoleStore store, SecureRandom random, Clock clock) throws IOException {
         this.tokens = new StoredRecords<>(store, ConsoleStore.Kind.API_TOKEN, ApiToken.class);
         this.random = random;
         this.clock = clock;
     }
 
-    /** Returns what this token stands for; empty if it is unknown or has ended. */
+    /** Looks up a token by its secret. Returns empty if the token is unknown or has expired. */
     public Optional<ApiToken> find(String token) {
-        return tokens.get(Secrets.fingerprint(token)).filter(found -> !found.hasEnded(clock.instant()));
+        return tokens.get(Secrets.fingerprint(token)).filter(found -> !found.isExpired(clock.instant()));
     }
 
-    /** Returns all, by name. */
+    /** Returns all tokens, sorted by name. */
     public List<ApiToken> all() {
         return tokens.all().stream()
                 .sorted(Comparator.comparing(ApiToken::name))
                 .toList();
     }
 
-    boolean isTaken(String name) {
-        return tokens.all().stream().anyMatch(one -> one.name().equals(name));
+    boolean exists(String name) {
+        return tokens.all().stream().anyMatch(token -> token.name().equals(name));
     }
 
     /**
-     * Makes a token.
+     * Creates a token.
      *
-     * @return the token itself, which cannot be shown again
+     * @return the token's secret, which cannot be retrieved later
      */
     synchronized String create(String name, Access access, Duration lifetime, String createdBy) throws IOException {
-        if (isTaken(name)) {
-            throw new IllegalStateException("there is an API token " + name + " already");
+        if (exists(name)) {
+            throw new IllegalStateException("an API token named " + name + " already exists");
         }
         Instant now = clock.instant();
-        removeWhere(old -> old.hasEnded(now.minus(ON_VIEW)));
-        String token = PREFIX + Secrets.fresh(random);
+        removeWhere(old -> old.isExpired(now.minus(EXPIRED_RETENTION)));
+        String token = PREFIX + Secrets.generate(random);
         tokens.put(Secrets.fingerprint(token), new ApiToken(name, access, createdBy, now, now.plus(lifetime)));
         return token;
     }
 
     synchronized void remove(String name) throws IOException {
-        removeWhere(one -> one.name().equals(name));
+        removeWhere(token -> token.name().equals(name));
     }
 
-    private void removeWhere(Predicate<ApiToken> isMeant) throws IOException {
-        for (String key : tokens.keys(isMeant)) {
+    private void removeWhere(Predicate<ApiToken> filter) throws IOException {
+        for (String key : tokens.keys(filter)) {
             tokens.remove(key);
         }
     }

@@ -13,60 +13,69 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a gateway without accounts its first one, {@value #USER}, with a one-time password in a file of the data
- * directory.
+ * Creates the initial account, {@value #USER}, on a gateway that has no accounts, and writes the account's one-time
+ * password to a file in the data directory.
  *
  * <pre>
- * console-admin-password   the one-time password, until it is changed
- *                          empty: the next start puts a new one there, for an administrator who lost theirs
- * console-admin.json       an earlier build's account; taken over into the store, then deleted
+ * console-admin-password   Holds the one-time password until the user replaces that password.
+ *                          If the file is empty at startup, the gateway writes a new one-time password to the file.
+ * console-admin.json       The account file of earlier versions. It is deleted after migration to the store.
  * </pre>
  */
 final class FirstAdministrator {
 
     private static final Logger log = LoggerFactory.getLogger(FirstAdministrator.class);
     private static final String USER = "admin";
-    private static final Access ALL = Access.everywhere(Role.ADMINISTRATOR);
+    private static final Access FULL_ACCESS = Access.everywhere(Role.ADMINISTRATOR);
 
     private final Path dataDir;
     private final Path passwordFile;
-    private final Path earlierAccount;
+    private final Path legacyAccountFile;
 
     FirstAdministrator(Path dataDir) {
         this.dataDir = dataDir;
         this.passwordFile = dataDir.resolve("console-admin-password");
-        this.earlierAccount = dataDir.resolve("console-admin.json");
+        this.legacyAccountFile = dataDir.resolve("console-admin.json");
     }
 
-    /** @throws IOException when the files cannot be read or written, or are damaged */
+    /**
+     * Creates, migrates or resets the {@value #USER} account at startup. Then deletes the legacy account file. Also
+     * deletes the password file if the one-time password in it is no longer valid.
+     *
+     * @throws IOException if the files cannot be read or written, or are corrupt
+     */
     void prepare(Accounts accounts, SecureRandom random) throws IOException {
         Files.createDirectories(dataDir);
-        boolean isFirst = accounts.all().isEmpty();
+        boolean hasNoAccounts = accounts.all().isEmpty();
         String password =
                 Files.exists(passwordFile) ? Files.readString(passwordFile).strip() : "";
-        if (isFirst && Files.exists(earlierAccount)) {
-            accounts.put(USER, ALL, readHash());
-        } else if (isFirst && !password.isEmpty()) {
-            accounts.put(USER, ALL, OneTimePassword.hash(checked(password)));
-        } else if (isFirst || (Files.exists(passwordFile) && password.isEmpty())) {
-            issue(accounts, random);
+        if (hasNoAccounts && Files.exists(legacyAccountFile)) {
+            accounts.put(USER, FULL_ACCESS, readLegacyHash());
+        } else if (hasNoAccounts && !password.isEmpty()) {
+            accounts.put(USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)));
+        } else if (hasNoAccounts || (Files.exists(passwordFile) && password.isEmpty())) {
+            issuePassword(accounts, random);
         }
-        Files.deleteIfExists(earlierAccount);
-        if (!isInForce(accounts)) {
+        Files.deleteIfExists(legacyAccountFile);
+        if (!isPasswordFileCurrent(accounts)) {
             Files.deleteIfExists(passwordFile);
         }
     }
 
-    /** The file is empty until the account is stored, so that a start after a crash in between does it again. */
-    private void issue(Accounts accounts, SecureRandom random) throws IOException {
-        String password = OneTimePassword.fresh(random);
+    /**
+     * Generates a new one-time password. The password file is left empty until the account has been stored. If the
+     * gateway crashes before the password is written, the restarted gateway finds the empty file and generates another
+     * password.
+     */
+    private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
+        String password = OneTimePassword.generate(random);
         PrivateFiles.write(passwordFile, "");
-        accounts.put(USER, ALL, OneTimePassword.hash(password));
+        accounts.put(USER, FULL_ACCESS, OneTimePassword.hash(password));
         PrivateFiles.write(passwordFile, password + "\n");
-        log.info("the console's user {} has a new one-time password, in {}", USER, passwordFile);
+        log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
     }
 
-    private boolean isInForce(Accounts accounts) throws IOException {
+    private boolean isPasswordFileCurrent(Accounts accounts) throws IOException {
         if (!Files.exists(passwordFile)) {
             return false;
         }
@@ -76,41 +85,44 @@ final class FirstAdministrator {
                 .isPresent();
     }
 
-    /** Returns the file with the one-time password, until it is changed. */
+    /** Returns the file that holds the one-time password, or empty once the password has been changed. */
     Optional<Path> passwordFile() {
         return Files.exists(passwordFile) ? Optional.of(passwordFile) : Optional.empty();
     }
 
-    /** Deletes the file if the password of this user is the one in it. */
+    /**
+     * Called after a user's password has changed. If that user is the first administrator, deletes the now obsolete
+     * one-time password file.
+     */
     void passwordChanged(String user) throws IOException {
         if (user.equals(USER)) {
             Files.deleteIfExists(passwordFile);
         }
     }
 
-    private String checked(String password) throws IOException {
-        if (!OneTimePassword.isOne(password)) {
-            throw new IOException(damaged(passwordFile));
+    private String requireValidFormat(String password) throws IOException {
+        if (!OneTimePassword.hasValidFormat(password)) {
+            throw new IOException(damagedFileMessage(passwordFile));
         }
         return password;
     }
 
-    private String readHash() throws IOException {
+    private String readLegacyHash() throws IOException {
         try {
             String hash = new ObjectMapper()
-                    .readTree(earlierAccount.toFile())
+                    .readTree(legacyAccountFile.toFile())
                     .path("password_hash")
                     .asText();
             if (hash.startsWith("$argon2id$")) {
                 return hash;
             }
         } catch (JsonProcessingException e) {
-            throw new IOException(damaged(earlierAccount), e);
+            throw new IOException(damagedFileMessage(legacyAccountFile), e);
         }
-        throw new IOException(damaged(earlierAccount));
+        throw new IOException(damagedFileMessage(legacyAccountFile));
     }
 
-    private static String damaged(Path file) {
-        return file + " is damaged: restore it, or delete it and the next start makes a new password";
+    private static String damagedFileMessage(Path file) {
+        return file + " is damaged. Restore it, or delete it and restart the gateway to generate a new password";
     }
 }

@@ -5,36 +5,43 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 
 /**
- * Passwords that the gateway makes for a first sign-in: 24 characters, 139 random bits, so their hash need not be slow.
+ * Generates and checks the one-time passwords used for a first sign-in. Each has 24 characters (139 random bits) and
+ * cannot be guessed, so it is hashed with SHA-256 instead of a slow password hash.
  */
 final class OneTimePassword {
 
-    /** Without letters and digits that are easily confused. */
+    /** The characters of a generated password. Letters and digits that are easily confused are omitted. */
     private static final String ALPHABET = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnpqrstuvwxyz23456789";
 
     private static final int LENGTH = 24;
-    private static final String HASHED = "$sha256$";
+    private static final String HASH_PREFIX = "$sha256$";
 
     private OneTimePassword() {}
 
-    static String fresh(SecureRandom random) {
+    static String generate(SecureRandom random) {
         return random.ints(LENGTH, 0, ALPHABET.length())
-                .collect(StringBuilder::new, (all, next) -> all.append(ALPHABET.charAt(next)), StringBuilder::append)
+                .collect(
+                        StringBuilder::new,
+                        (builder, index) -> builder.append(ALPHABET.charAt(index)),
+                        StringBuilder::append)
                 .toString();
     }
 
-    /** Returns whether it has the form of one; anything shorter could be guessed. */
-    static boolean isOne(String password) {
-        return password.length() == LENGTH && password.chars().allMatch(one -> ALPHABET.indexOf(one) >= 0);
+    /**
+     * Returns whether the password has the format of a generated password: exactly {@link #LENGTH} characters, all from
+     * {@link #ALPHABET}. This check rejects passwords that are short enough to guess.
+     */
+    static boolean hasValidFormat(String password) {
+        return password.length() == LENGTH && password.chars().allMatch(character -> ALPHABET.indexOf(character) >= 0);
     }
 
     static String hash(String password) {
-        return HASHED + Secrets.fingerprint(password);
+        return HASH_PREFIX + Secrets.fingerprint(password);
     }
 
-    /** Returns whether the hash is that of a one-time password. */
+    /** Returns whether a stored password hash belongs to a one-time password rather than to a user-chosen password. */
     static boolean isHash(String hash) {
-        return hash.startsWith(HASHED);
+        return hash.startsWith(HASH_PREFIX);
     }
 
     static boolean matches(String password, String hash) {

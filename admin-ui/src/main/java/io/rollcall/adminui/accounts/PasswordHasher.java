@@ -12,11 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Argon2id with OWASP's first recommended parameters: 19 MiB, two passes, one lane.
+ * Hashes passwords with Argon2id, using OWASP's first recommended parameters: 19 MiB, two passes, one lane.
  *
- * <p>For unknown clients at most two hashes run at a time and 32 callers wait; for clients that have signed in before
- * one runs and eight wait, independently of the others. So a flood of sign-ins costs 57 MiB and 43 threads, and delays
- * no known administrator.
+ * <p>Hashing is expensive, so concurrency is limited. Clients that have never signed in may together run two hash
+ * computations at a time, with up to 32 more waiting. Clients that have signed in before have a separate limit of one
+ * computation, with up to eight waiting. A flood of sign-ins therefore uses at most 57 MiB and 43 threads, and does not
+ * delay an administrator who has signed in before.
  */
 public final class PasswordHasher {
 
@@ -25,63 +26,64 @@ public final class PasswordHasher {
     private static final int LANES = 1;
     private static final int HASH_BYTES = 32;
     private static final int SALT_BYTES = 16;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Argon2Function argon2 = Argon2Function.getInstance(
             MEMORY_KIB, PASSES, LANES, HASH_BYTES, Argon2.ID, Argon2Function.ARGON2_VERSION_13);
-    private final Lane strangers = new Lane(2, 32);
-    private final Lane known = new Lane(1, 8);
+    private final ConcurrencyLimiter unknownClients = new ConcurrencyLimiter(2, 32);
+    private final ConcurrencyLimiter knownClients = new ConcurrencyLimiter(1, 8);
     private final String decoy;
 
     PasswordHasher(SecureRandom random) {
         this.decoy = "$argon2id$v=19$m=" + MEMORY_KIB + ",t=" + PASSES + ",p=" + LANES + "$"
-                + base64(random, SALT_BYTES) + "$" + base64(random, HASH_BYTES);
+                + randomBase64(random, SALT_BYTES) + "$" + randomBase64(random, HASH_BYTES);
     }
 
-    private static String base64(SecureRandom random, int count) {
+    private static String randomBase64(SecureRandom random, int count) {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
         return Base64.getEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** @return the hash with its salt and parameters, as {@code $argon2id$…} */
+    /** Returns the hash with its salt and parameters, in the format {@code $argon2id$…}. */
     String hash(String password) {
-        return known.run(() ->
+        return knownClients.run(() ->
                 Password.hash(password).addRandomSalt(SALT_BYTES).with(argon2).getResult());
     }
 
     /**
-     * Checks a password. Takes as long for a hash of another kind, which nothing matches: the time tells nothing about the
-     * account.
+     * Checks a password against an Argon2id hash. If {@code hash} is empty or of another type, the password is checked
+     * against a random decoy hash that never matches. The check therefore always takes equally long, and its duration
+     * reveals nothing about the account.
      *
-     * @param isKnown whether the client has signed in before
-     * @throws Busy if too many passwords are being checked
+     * @param isKnownClient whether the client has signed in before
+     * @throws BusyException if too many password checks are in progress
      */
-    boolean matches(String password, String hash, boolean isKnown) {
-        String checked = hash.startsWith("$argon2id$") ? hash : decoy;
-        return (isKnown ? known : strangers)
-                .run(() -> Argon2Function.getInstanceFromHash(checked).check(password, checked));
+    boolean matches(String password, String hash, boolean isKnownClient) {
+        String effectiveHash = hash.startsWith("$argon2id$") ? hash : decoy;
+        return (isKnownClient ? knownClients : unknownClients)
+                .run(() -> Argon2Function.getInstanceFromHash(effectiveHash).check(password, effectiveHash));
     }
 
-    /** Runs some hashes at a time and queues a few more. */
-    private static final class Lane {
+    /** Limits the number of concurrent hash computations and the number of waiting callers. */
+    private static final class ConcurrencyLimiter {
         private final Semaphore slots;
-        private final int waiting;
+        private final int maxWaiting;
 
-        Lane(int atOnce, int waiting) {
-            this.slots = new Semaphore(atOnce, true);
-            this.waiting = waiting;
+        ConcurrencyLimiter(int maxConcurrent, int maxWaiting) {
+            this.slots = new Semaphore(maxConcurrent, true);
+            this.maxWaiting = maxWaiting;
         }
 
         <T> T run(Supplier<T> work) {
             try {
-                if (slots.getQueueLength() >= waiting
-                        || !slots.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                    throw new Busy();
+                if (slots.getQueueLength() >= maxWaiting
+                        || !slots.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                    throw new BusyException();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new Busy();
+                throw new BusyException();
             }
             try {
                 return work.get();
@@ -91,9 +93,9 @@ public final class PasswordHasher {
         }
     }
 
-    /** Thrown if too many passwords are being checked; answered with 503. */
-    public static final class Busy extends ServiceUnavailableResponse {
-        Busy() {
+    /** Thrown when too many password checks are in progress. Results in a 503 response. */
+    public static final class BusyException extends ServiceUnavailableResponse {
+        BusyException() {
             super("Too many passwords are being checked. Try again in a few seconds.");
         }
     }

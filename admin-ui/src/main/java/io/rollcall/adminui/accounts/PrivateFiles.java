@@ -12,34 +12,34 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Writes files atomically, readable only by their owner (0600 from their creation on). */
+/** Atomically writes files that only their owner can read. A file has mode 0600 from the moment it is created. */
 public final class PrivateFiles {
 
     private PrivateFiles() {}
 
     public static void write(Path file, String text) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
-        Path draft = file.resolveSibling("." + file.getFileName() + ".draft");
-        Files.deleteIfExists(draft);
+        Path tempFile = file.resolveSibling("." + file.getFileName() + ".draft");
+        Files.deleteIfExists(tempFile);
         try {
             try (FileChannel channel = FileChannel.open(
-                    draft, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly(draft))) {
+                    tempFile, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly(tempFile))) {
                 ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
                 }
                 channel.force(true);
             }
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
-            Files.deleteIfExists(draft);
+            Files.deleteIfExists(tempFile);
         }
         if (directory != null) {
             sync(directory);
         }
     }
 
-    /** A rename is durable once its directory is. */
+    /** Syncs the directory, which makes a rename within it durable. */
     private static void sync(Path directory) throws IOException {
         if (isPosix(directory)) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

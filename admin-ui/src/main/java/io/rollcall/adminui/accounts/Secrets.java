@@ -8,8 +8,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * Random secrets and their fingerprints. A secret of this size cannot be guessed, so a fast hash protects a stored one;
- * passwords that people choose need {@link PasswordHasher}.
+ * Generates random secrets and computes their fingerprints (SHA-256 hashes). A 256-bit secret cannot be guessed, so a
+ * fast hash is enough to store it safely. User-chosen passwords need {@link PasswordHasher} instead.
  */
 public final class Secrets {
 
@@ -17,20 +17,20 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /** Returns 256 random bits in 43 characters of base64url. */
-    public static String fresh(SecureRandom random) {
+    /** Returns 256 random bits, encoded as 43 base64url characters. */
+    public static String generate(SecureRandom random) {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Returns the SHA-256 of a secret in hexadecimal: what may be stored and compared. */
+    /** Returns the SHA-256 hash of a secret in hexadecimal, which is safe to store and compare. */
     public static String fingerprint(String secret) {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }
     }
 }

@@ -1,27 +1,24 @@
 package io.rollcall.adminui.accounts;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the page of API tokens.
+ * The view model of the API tokens page.
  *
- * @param gateway whose console it is
- * @param csrf the session's token
- * @param issued the token just made
- * @param name as entered for a new token
- * @param days as entered for a new token
- * @param access as entered for a new token
- * @param refusal why it was not made; may be empty
+ * @param csrf the session's CSRF token
+ * @param issued the token that this request created, or null if there is none
+ * @param name the name entered in the form for a new token
+ * @param days the lifetime entered in the form for a new token
+ * @param access the role and namespaces entered in the form for a new token
+ * @param refusal the reason why the token was not created, or empty if there is no error
  */
 public record TokensModel(
-        GatewayView gateway,
         String csrf,
         List<ApiToken> tokens,
         Instant now,
-        @Nullable Issued issued,
+        @Nullable IssuedSecret issued,
         String name,
         String days,
         AccessFields access,

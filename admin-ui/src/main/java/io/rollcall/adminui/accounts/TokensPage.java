@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
@@ -15,14 +16,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /tokens}: the API tokens of programs, for administrators of all namespaces. */
+/** Serves {@code /tokens}, the page for managing API tokens. It requires the administrator role in all namespaces. */
 public final class TokensPage {
 
     private static final String PATH = "/tokens";
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
     private static final Pattern DAYS = Pattern.compile("[0-9]{1,3}");
-    private static final int MOST_DAYS = 366;
-    private static final String USUAL_DAYS = "90";
+    private static final int MAX_DAYS = 366;
+    private static final String DEFAULT_DAYS = "90";
 
     private final ApiTokens tokens;
     private final Pages pages;
@@ -39,7 +40,7 @@ public final class TokensPage {
     public void register(RoutesConfig routes) {
         routes.before(PATH, TokensPage::requireManager);
         routes.before(PATH + "/*", TokensPage::requireManager);
-        routes.get(PATH, ctx -> show(ctx, null, "", USUAL_DAYS, AccessFields.LEAST, ""));
+        routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_DAYS, AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::create);
         routes.post(PATH + "/{token}/remove", this::remove);
     }
@@ -49,38 +50,40 @@ public final class TokensPage {
     }
 
     private void create(Context ctx) {
-        String name = AccessFields.text(ctx, "token").toLowerCase(Locale.ROOT);
-        String days = AccessFields.text(ctx, "days");
-        AccessFields fields = AccessFields.in(ctx);
+        String name = AccessFields.formValue(ctx, "token").toLowerCase(Locale.ROOT);
+        String days = AccessFields.formValue(ctx, "days");
+        AccessFields fields = AccessFields.from(ctx);
         try {
-            requireFree(name);
-            Duration lifetime = lifetime(days);
-            Access access = fields.access();
+            requireAvailableName(name);
+            Duration lifetime = parseLifetime(days);
+            Access access = fields.toAccess();
             String user = Viewer.of(ctx).name();
-            String about = name + ": " + access.words() + " for " + lifetime.toDays() + " days";
+            String details = name + ": " + access.describe() + " for " + lifetime.toDays() + " days";
             String token = actions.execute(
-                    ctx, new UserAction("create-api-token", about), () -> tokens.create(name, access, lifetime, user));
-            show(ctx, new Issued(name, token), "", USUAL_DAYS, AccessFields.LEAST, "");
+                    ctx,
+                    new UserAction("create-api-token", details),
+                    () -> tokens.create(name, access, lifetime, user));
+            show(ctx, new IssuedSecret(name, token), "", DEFAULT_DAYS, AccessFields.DEFAULTS, "");
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
             show(ctx, null, name, days, fields, String.valueOf(e.getMessage()));
         }
     }
 
-    private void requireFree(String name) {
+    private void requireAvailableName(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "A token's name has 1 to 64 letters, digits and . _ -, and begins with a letter or digit.");
+            throw new IllegalArgumentException("A token name must have 1 to 64 characters (letters, digits and . _ -)"
+                    + " and start with a letter or digit.");
         }
-        if (tokens.isTaken(name)) {
-            throw new IllegalArgumentException("There is a token " + name + " already.");
+        if (tokens.exists(name)) {
+            throw new IllegalArgumentException("A token named " + name + " already exists.");
         }
     }
 
-    private static Duration lifetime(String days) {
+    private static Duration parseLifetime(String days) {
         int count = DAYS.matcher(days).matches() ? Integer.parseInt(days) : 0;
-        if (count < 1 || count > MOST_DAYS) {
-            throw new IllegalArgumentException("A token is valid for 1 to " + MOST_DAYS + " days.");
+        if (count < 1 || count > MAX_DAYS) {
+            throw new IllegalArgumentException("The token lifetime must be 1 to " + MAX_DAYS + " days.");
         }
         return Duration.ofDays(count);
     }
@@ -95,21 +98,13 @@ public final class TokensPage {
     }
 
     private void show(
-            Context ctx, @Nullable Issued issued, String name, String days, AccessFields access, String refusal) {
+            Context ctx, @Nullable IssuedSecret issued, String name, String days, AccessFields access, String refusal) {
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        pages.still(
+        pages.renderStatic(
                 ctx,
                 "API tokens",
+                new ApiEquivalent("/api/v1/tokens"),
                 "tokens.jte",
-                new TokensModel(
-                        Viewer.of(ctx).backend().gateway(),
-                        csrf,
-                        tokens.all(),
-                        clock.instant(),
-                        issued,
-                        name,
-                        days,
-                        access,
-                        refusal));
+                new TokensModel(csrf, tokens.all(), clock.instant(), issued, name, days, access, refusal));
     }
 }

@@ -1,4 +1,4 @@
-/** Accounts and API tokens: who may use the console, as which role, and in which namespaces. */
+/** Console accounts and API tokens, each of which grants a role in some or all namespaces. */
 @NullMarked
 package io.rollcall.adminui.accounts;
 

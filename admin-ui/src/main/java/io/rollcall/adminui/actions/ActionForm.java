@@ -3,16 +3,16 @@ package io.rollcall.adminui.actions;
 import java.util.List;
 
 /**
- * The content of a page that asks before a change.
+ * The content of a confirmation page.
  *
- * @param question what would be done
- * @param consequences a sentence each
- * @param fields to fill in besides the reason
- * @param confirmation what must be ticked; empty: nothing
- * @param button its words
- * @param back the page where the user came from, and gets to afterwards
- * @param because the reason as typed before
- * @param refusal why it was not done; empty: it was not tried
+ * @param question the page heading, which names the action
+ * @param consequences the effects of the action
+ * @param fields the input fields other than the "Reason" field, which every form has
+ * @param confirmation the label of a required checkbox, or empty if there is none
+ * @param button the label of the submit button
+ * @param returnPath the path to which the user returns after submitting or canceling
+ * @param reason the text to prefill in the reason field when the form is shown again after a refused submission
+ * @param refusal the error message for a refused submission, or empty if the form is shown for the first time
  */
 public record ActionForm(
         String question,
@@ -20,31 +20,34 @@ public record ActionForm(
         List<Field> fields,
         String confirmation,
         String button,
-        String back,
-        String because,
+        String returnPath,
+        String reason,
         String refusal) {
 
     /**
-     * @param name of the form's parameter
-     * @param value as typed before, or proposed
-     * @param hint how it is written
+     * An input field.
+     *
+     * @param name the name of the form parameter
+     * @param value the previously entered or suggested value
+     * @param hint a description of the expected format
      */
     public record Field(String name, String label, String value, String hint) {}
 
-    /** A form that asks for the reason alone. */
-    ActionForm(String question, List<String> consequences, String button, String back) {
-        this(question, consequences, List.of(), "", button, back, "", "");
+    /** Creates a form whose only input is the user's reason for the action. */
+    ActionForm(String question, List<String> consequences, String button, String returnPath) {
+        this(question, consequences, List.of(), "", button, returnPath, "", "");
     }
 
-    ActionForm asking(Field... more) {
-        return new ActionForm(question, consequences, List.of(more), confirmation, button, back, because, refusal);
+    ActionForm withFields(Field... extraFields) {
+        return new ActionForm(
+                question, consequences, List.of(extraFields), confirmation, button, returnPath, reason, refusal);
     }
 
-    ActionForm confirmedBy(String what) {
-        return new ActionForm(question, consequences, fields, what, button, back, because, refusal);
+    ActionForm withConfirmation(String label) {
+        return new ActionForm(question, consequences, fields, label, button, returnPath, reason, refusal);
     }
 
-    ActionForm refused(String typed, String why) {
-        return new ActionForm(question, consequences, fields, confirmation, button, back, typed, why);
+    ActionForm withRefusal(String enteredReason, String message) {
+        return new ActionForm(question, consequences, fields, confirmation, button, returnPath, enteredReason, message);
     }
 }

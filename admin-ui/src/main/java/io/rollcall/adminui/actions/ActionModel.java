@@ -1,4 +1,8 @@
 package io.rollcall.adminui.actions;
 
-/** @param csrf the session's token */
+/**
+ * The model of a confirmation page.
+ *
+ * @param csrf the session's CSRF token
+ */
 public record ActionModel(ActionForm form, String csrf) {}

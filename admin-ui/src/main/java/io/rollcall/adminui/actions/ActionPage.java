@@ -12,9 +12,12 @@ import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Viewer;
 import java.io.IOException;
 
-/** Shows an {@link ActionForm}, and makes its change once that is on record with a typed reason. Thread-safe. */
+/**
+ * Shows the confirmation form for an action. When the user submits the form, this class records the action and the
+ * user's reason in the audit log, and then applies the change. Thread-safe.
+ */
 public final class ActionPage {
-    private static final int LONGEST_REASON = 200;
+    private static final int MAX_REASON_LENGTH = 200;
 
     private final Pages pages;
     private final AuditedActions actions;
@@ -24,55 +27,61 @@ public final class ActionPage {
         this.actions = actions;
     }
 
-    /** A change of the gateway as far as the viewer may make it. */
+    /** Applies the change that the user has confirmed. The backend argument enforces that user's permissions. */
     interface Change {
-        void make(ConsoleBackend gateway, Actor by, String because) throws IOException, ActionRefusedException;
+        void apply(ConsoleBackend gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
     }
 
     void show(Context ctx, ActionForm form) {
         String namespace = ctx.pathParamMap().get("name");
         String active = namespace == null ? "security" : "ns:" + namespace;
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        pages.still(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf));
+        pages.renderStatic(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf));
     }
 
-    /** @param what the reason comes behind what it is about */
-    void execute(Context ctx, ActionForm form, UserAction what, Change change) {
-        String because = reason(ctx);
-        if (because.isEmpty() || because.length() > LONGEST_REASON) {
-            refuse(ctx, form, "Type a reason of 1 to " + LONGEST_REASON + " characters; it goes into the audit log.");
+    /**
+     * Handles a submitted form: validates the user's reason, writes the action and the reason to the audit log, and
+     * applies the change.
+     */
+    void execute(Context ctx, ActionForm form, UserAction action, Change change) {
+        String reason = reason(ctx);
+        if (reason.isEmpty() || reason.length() > MAX_REASON_LENGTH) {
+            refuse(ctx, form, "Enter a reason of 1 to " + MAX_REASON_LENGTH + " characters for the audit log.");
             return;
         }
         Viewer viewer = Viewer.of(ctx);
-        Actor by = new Actor(viewer.name(), ctx.req().getRemoteAddr());
-        UserAction recorded =
-                new UserAction(what.name(), seen(viewer, what.namespace()), what.about() + ": " + because);
+        Actor actor = new Actor(viewer.name(), ctx.req().getRemoteAddr());
+        UserAction recorded = new UserAction(
+                action.name(), visibleNamespace(viewer, action.namespace()), action.details() + ": " + reason);
         try {
             ctx.redirect(
                     actions.execute(ctx, recorded, () -> {
-                        change.make(viewer.backend(), by, because);
-                        return form.back();
+                        change.apply(viewer.backend(), actor, reason);
+                        return form.returnPath();
                     }),
                     HttpStatus.SEE_OTHER);
         } catch (ActionRefusedException e) {
             ctx.status(HttpStatus.CONFLICT);
-            show(ctx, form.refused(because, String.valueOf(e.getMessage())));
+            show(ctx, form.withRefusal(reason, String.valueOf(e.getMessage())));
         }
     }
 
-    /** Nobody may write into the record of a namespace that they do not see. */
-    private static String seen(Viewer viewer, String namespace) {
+    /**
+     * Returns the namespace to record in an action's audit event, or an empty string if the user has no access to that
+     * namespace. This prevents users from adding events to other tenants' audit logs.
+     */
+    private static String visibleNamespace(Viewer viewer, String namespace) {
         return viewer.backend().namespace(namespace).isPresent() ? namespace : "";
     }
 
-    /** Shows the form again because of what was typed. */
-    void refuse(Context ctx, ActionForm form, String why) {
+    /** Shows the form again with a validation error. */
+    void refuse(Context ctx, ActionForm form, String message) {
         ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-        show(ctx, form.refused(reason(ctx), why));
+        show(ctx, form.withRefusal(reason(ctx), message));
     }
 
     private static String reason(Context ctx) {
-        String typed = ctx.formParam("because");
-        return typed == null ? "" : typed.strip();
+        String input = ctx.formParam("reason");
+        return input == null ? "" : input.strip();
     }
 }

@@ -14,7 +14,10 @@ import io.rollcall.adminui.viewer.Viewer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code /namespaces/{name}/nodes/{id}/remove} and {@code /namespaces/{name}/reset}: changes of a registry. */
+/**
+ * Serves the pages that remove a node and reset a namespace's bootstrap state: {@code
+ * /namespaces/{name}/nodes/{id}/remove} and {@code /namespaces/{name}/reset}.
+ */
 public final class ActionPages {
     private final ActionPage page;
 
@@ -23,31 +26,31 @@ public final class ActionPages {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/namespaces/{name}/nodes/{id}/remove", ctx -> page.show(ctx, removal(ctx)));
+        routes.get("/namespaces/{name}/nodes/{id}/remove", ctx -> page.show(ctx, removeForm(ctx)));
         routes.post("/namespaces/{name}/nodes/{id}/remove", ctx -> {
             String namespace = ctx.pathParam("name");
             int node = NodePage.id(ctx);
             page.execute(
                     ctx,
-                    removal(ctx),
+                    removeForm(ctx),
                     new UserAction("remove-node", namespace, "node " + node + " of " + namespace),
-                    (gateway, by, because) -> gateway.actions().removeNode(by, namespace, node));
+                    (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
         });
-        routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, reset(ctx)));
+        routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(ctx)));
         routes.post("/namespaces/{name}/reset", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
             boolean force = "yes".equals(ctx.formParam("confirmed"));
             page.execute(
                     ctx,
-                    reset(ctx),
+                    resetForm(ctx),
                     new UserAction(
                             "reset-bootstrap", namespace.name(), namespace.name() + ", epoch " + namespace.epoch()),
-                    (gateway, by, because) ->
-                            gateway.actions().resetBootstrap(by, namespace.name(), namespace.epoch(), force, because));
+                    (gateway, actor, reason) -> gateway.actions()
+                            .resetBootstrap(actor, namespace.name(), namespace.epoch(), force, reason));
         });
     }
 
-    private static ActionForm removal(Context ctx) {
+    private static ActionForm removeForm(Context ctx) {
         String namespace = ctx.pathParam("name");
         NodeView node = Viewer.of(ctx)
                 .backend()
@@ -57,42 +60,41 @@ public final class ActionPages {
                 .orElseThrow(NodePage::noSuchNode);
         List<String> consequences = new ArrayList<>();
         if (node.state() == NodeState.FAILED) {
-            consequences.add("It has failed already: it only disappears from the list of this console.");
+            consequences.add("The node has already failed. Removing it only hides it from the console.");
         } else {
             consequences.add(
-                    "Its registration ends at once: other nodes no longer see it, and its process is told to stop.");
+                    "The node is deregistered immediately: other nodes no longer see it, and its session ends.");
         }
         if (node.leader()) {
-            consequences.add("It leads the cluster: there is no leader until the members report another.");
+            consequences.add("This node is the leader. No leader is listed until the cluster reports a new one.");
         }
-        consequences.add("It can come back: when it is started again, it registers anew. To keep it out, block its"
-                + " certificate.");
+        consequences.add("The node can register again if it is restarted. To prevent that, block its certificate.");
         return new ActionForm(
                 "Remove node " + node.id() + " of " + namespace + "?",
                 consequences,
-                "Remove the node",
+                "Remove node",
                 "/namespaces/" + namespace);
     }
 
-    private static ActionForm reset(Context ctx) {
+    private static ActionForm resetForm(Context ctx) {
         NamespaceSummary namespace = namespace(ctx);
         int live = namespace.active() + namespace.suspected();
         List<String> consequences = new ArrayList<>(List.of(
-                "The next node that registers is told to found a new cluster, epoch " + (namespace.epoch() + 1) + ".",
-                "Leader and term are forgotten. This cannot be undone."));
+                "The next node that registers bootstraps a new cluster in epoch " + (namespace.epoch() + 1) + ".",
+                "The leader and term are cleared. This cannot be undone."));
         if (live > 0) {
             consequences.add(
-                    "Members that run now learn of it, and register again to join the new cluster: what the old one"
-                            + " agreed on may be lost.");
+                    "Running nodes will be notified and will register again in the new cluster. Data that the old"
+                            + " cluster committed may be lost.");
         }
         return new ActionForm(
-                        "Have the cluster of " + namespace.name() + " founded again?",
+                        "Reset the bootstrap state of " + namespace.name() + "?",
                         consequences,
-                        "Reset the bootstrap",
+                        "Reset bootstrap",
                         "/namespaces/" + namespace.name())
-                .confirmedBy(
+                .withConfirmation(
                         live > 0
-                                ? "Reset it although " + Formats.count(live, "member is", "members are") + " live"
+                                ? "Reset even though " + Formats.count(live, "node is", "nodes are") + " running"
                                 : "");
     }
 
@@ -100,7 +102,7 @@ public final class ActionPages {
         return Viewer.of(ctx)
                 .backend()
                 .namespace(ctx.pathParam("name"))
-                .orElseThrow(() -> new NotFoundResponse("There is no namespace of this name."))
+                .orElseThrow(() -> new NotFoundResponse("Namespace not found."))
                 .summary();
     }
 }

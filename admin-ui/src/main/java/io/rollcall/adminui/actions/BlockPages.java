@@ -13,8 +13,9 @@ import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
 /**
- * {@code /certificates/block} and {@code /certificates/unblock}: which certificate is meant stands in the address
- * ({@code ?member=alpha/node/7&serial=1f2e}) or is typed, such as that of a stolen disk.
+ * Serves {@code /certificates/block} and {@code /certificates/unblock}. The certificate is identified in the query
+ * string ({@code ?member=alpha/node/7&serial=1f2e}). To block a certificate that the console does not list, such as one
+ * on a stolen disk, the user types the certificate's holder and serial number into the form.
  */
 public final class BlockPages {
     private static final String MEMBER = "member";
@@ -28,25 +29,25 @@ public final class BlockPages {
 
     public void register(RoutesConfig routes) {
         routes.get("/certificates/block", ctx -> {
-            Parameters given = new Parameters(ctx);
-            page.show(ctx, blocking(given.text(MEMBER), given.text(SERIAL)));
+            Parameters parameters = new Parameters(ctx);
+            page.show(ctx, blockForm(parameters.text(MEMBER), parameters.text(SERIAL)));
         });
         routes.post("/certificates/block", this::block);
-        routes.get("/certificates/unblock", ctx -> page.show(ctx, unblocking(wanted(ctx))));
+        routes.get("/certificates/unblock", ctx -> page.show(ctx, unblockForm(requestedBlock(ctx))));
         routes.post("/certificates/unblock", ctx -> {
-            CertificateBlock block = wanted(ctx);
+            CertificateBlock block = requestedBlock(ctx);
             page.execute(
                     ctx,
-                    unblocking(block),
+                    unblockForm(block),
                     action("unblock-certificate", block.certificate()),
-                    (gateway, by, because) -> gateway.admission().unblock(block.certificate()));
+                    (gateway, actor, reason) -> gateway.admission().unblock(block.certificate()));
         });
     }
 
     private void block(Context ctx) {
-        String member = typed(ctx, MEMBER);
-        String serial = typed(ctx, SERIAL);
-        ActionForm form = blocking(member, serial);
+        String member = formValue(ctx, MEMBER);
+        String serial = formValue(ctx, SERIAL);
+        ActionForm form = blockForm(member, serial);
         MemberCertificate certificate;
         try {
             certificate = new MemberCertificate(member, serial);
@@ -54,54 +55,60 @@ public final class BlockPages {
             page.refuse(ctx, form, String.valueOf(e.getMessage()));
             return;
         }
-        page.execute(ctx, form, action("block-certificate", certificate), (gateway, by, because) -> gateway.admission()
-                .block(by, certificate, because));
+        page.execute(
+                ctx, form, action("block-certificate", certificate), (gateway, actor, reason) -> gateway.admission()
+                        .block(actor, certificate, reason));
     }
 
     private static UserAction action(String name, MemberCertificate certificate) {
-        return new UserAction(name, certificate.namespace(), certificate.words());
+        return new UserAction(name, certificate.namespace(), certificate.description());
     }
 
-    private static String typed(Context ctx, String field) {
+    private static String formValue(Context ctx, String field) {
         String value = ctx.formParam(field);
         return value == null ? "" : value.strip();
     }
 
-    private static ActionForm blocking(String member, String serial) {
+    private static ActionForm blockForm(String member, String serial) {
         return new ActionForm(
                         "Block a certificate?",
                         List.of(
-                                "Connections and streams that were opened with it end within five seconds, and new ones"
-                                        + " are refused. This holds on every gateway, and after a restart.",
-                                "A renewed certificate is another one: with it, the member gets in again. If its key"
-                                        + " was stolen, have the CA issue no more for that key.",
-                                "A node stays on the list until its lease ends. Remove it, too, if it must go at once.",
-                                "It can be undone: the security page lists what is blocked."),
-                        "Block the certificate",
+                                "Connections and streams that use the certificate are closed within five seconds, and new ones"
+                                        + " are refused. The block applies to all gateways and survives restarts.",
+                                "The block does not cover renewed certificates. If the private key was stolen, make sure"
+                                        + " that the CA issues no more certificates for that key.",
+                                "A blocked node stays listed until its lease expires, unless you also remove it.",
+                                "You can unblock the certificate on the Security page."),
+                        "Block certificate",
                         "/security")
-                .asking(
-                        new Field(MEMBER, "Whose certificate", member, "such as alpha/node/7 or alpha/operator/ana"),
-                        new Field(SERIAL, "Its serial number", serial, "in hex, as openssl x509 -serial prints it"));
+                .withFields(
+                        new Field(
+                                MEMBER,
+                                "Member",
+                                member,
+                                "The certificate's holder, such as alpha/node/7 or alpha/operator/ana"),
+                        new Field(SERIAL, "Serial number", serial, "In hex, as printed by openssl x509 -serial"));
     }
 
-    private static CertificateBlock wanted(Context ctx) {
-        Parameters given = new Parameters(ctx);
-        String member = given.text(MEMBER);
-        String serial = given.text(SERIAL);
+    private static CertificateBlock requestedBlock(Context ctx) {
+        Parameters parameters = new Parameters(ctx);
+        String member = parameters.text(MEMBER);
+        String serial = parameters.text(SERIAL);
         return Viewer.of(ctx).backend().admission().blocks().stream()
                 .filter(block -> block.certificate().member().equals(member)
                         && block.certificate().serial().equals(serial))
                 .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("This certificate is not blocked, or not any more."));
+                .orElseThrow(() -> new NotFoundResponse("This certificate is not blocked."));
     }
 
-    private static ActionForm unblocking(CertificateBlock block) {
+    private static ActionForm unblockForm(CertificateBlock block) {
         return new ActionForm(
-                "Unblock " + block.certificate().words() + "?",
+                "Unblock " + block.certificate().description() + "?",
                 List.of(
-                        "Whoever holds it and its key gets in again, until it ends. A client may take five minutes to try again.",
-                        block.by() + " blocked it at " + Formats.moment(block.at()) + ": " + block.because()),
-                "Unblock the certificate",
+                        "The certificate will be accepted again. Its holder may take up to five minutes to reconnect.",
+                        block.by() + " blocked this certificate at " + Formats.timestamp(block.at()) + ": "
+                                + block.reason()),
+                "Unblock certificate",
                 "/security");
     }
 }

@@ -4,15 +4,18 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
-import io.rollcall.adminui.ConsoleReports.QuotaUse;
+import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
-/** {@code /namespaces/{name}/quotas/{quota}/change} and {@code …/restore}: another value, or the configured one again. */
+/**
+ * Serves the page that overrides a quota, {@code /namespaces/{name}/quotas/{quota}/change}, and the page that restores
+ * the quota's configured value, {@code …/restore}.
+ */
 public final class QuotaPages {
-    private static final String ONE = "/namespaces/{name}/quotas/{quota}";
+    private static final String QUOTA_PATH = "/namespaces/{name}/quotas/{quota}";
     private static final String VALUE = "value";
 
     private final ActionPage page;
@@ -22,82 +25,84 @@ public final class QuotaPages {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get(ONE + "/change", ctx -> page.show(ctx, changing(ctx, wanted(ctx), "")));
-        routes.post(ONE + "/change", ctx -> {
-            QuotaUse quota = wanted(ctx);
-            String typed = ctx.formParam(VALUE);
-            String value = typed == null ? "" : typed.strip();
+        routes.get(QUOTA_PATH + "/change", ctx -> page.show(ctx, changeForm(ctx, requestedQuota(ctx), "")));
+        routes.post(QUOTA_PATH + "/change", ctx -> {
+            QuotaReport quota = requestedQuota(ctx);
+            String input = ctx.formParam(VALUE);
+            String value = input == null ? "" : input.strip();
             page.execute(
                     ctx,
-                    changing(ctx, quota, value),
-                    action(ctx, "change-quota", quota, " from " + written(quota, quota.most()) + " to " + value),
-                    (gateway, by, because) -> gateway.admission()
-                            .changeQuota(by, ctx.pathParam("name"), quota.setting(), value, because));
+                    changeForm(ctx, quota, value),
+                    action(ctx, "change-quota", quota, " from " + configSyntax(quota, quota.limit()) + " to " + value),
+                    (gateway, actor, reason) -> gateway.admission()
+                            .changeQuota(actor, ctx.pathParam("name"), quota.setting(), value, reason));
         });
-        routes.get(ONE + "/restore", ctx -> page.show(ctx, restoring(ctx, wanted(ctx))));
-        routes.post(ONE + "/restore", ctx -> {
-            QuotaUse quota = wanted(ctx);
+        routes.get(QUOTA_PATH + "/restore", ctx -> page.show(ctx, restoreForm(ctx, requestedQuota(ctx))));
+        routes.post(QUOTA_PATH + "/restore", ctx -> {
+            QuotaReport quota = requestedQuota(ctx);
             page.execute(
                     ctx,
-                    restoring(ctx, quota),
-                    action(ctx, "restore-quota", quota, " to " + written(quota, quota.configured())),
-                    (gateway, by, because) -> gateway.admission().restoreQuota(ctx.pathParam("name"), quota.setting()));
+                    restoreForm(ctx, quota),
+                    action(ctx, "restore-quota", quota, " to " + configSyntax(quota, quota.configured())),
+                    (gateway, actor, reason) ->
+                            gateway.admission().restoreQuota(ctx.pathParam("name"), quota.setting()));
         });
     }
 
-    private static QuotaUse wanted(Context ctx) {
+    private static QuotaReport requestedQuota(Context ctx) {
         return Viewer.of(ctx).backend().reports().quotas(ctx.pathParam("name")).stream()
-                .filter(one -> one.setting().equals(ctx.pathParam("quota")))
+                .filter(quota -> quota.setting().equals(ctx.pathParam("quota")))
                 .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("There is no quota of this name."));
+                .orElseThrow(() -> new NotFoundResponse("Quota not found."));
     }
 
-    private static UserAction action(Context ctx, String name, QuotaUse quota, String how) {
-        return new UserAction(name, ctx.pathParam("name"), about(ctx, quota) + how);
+    private static UserAction action(Context ctx, String name, QuotaReport quota, String change) {
+        return new UserAction(name, ctx.pathParam("name"), describe(ctx, quota) + change);
     }
 
-    private static String about(Context ctx, QuotaUse quota) {
+    private static String describe(Context ctx, QuotaReport quota) {
         return quota.setting() + " of " + ctx.pathParam("name");
     }
 
-    /** Returns a value as the configuration has it. */
-    private static String written(QuotaUse quota, long value) {
+    /** Formats a quota value as it is written in the configuration file, such as "500" or "1024B". */
+    private static String configSyntax(QuotaReport quota, long value) {
         return value + (quota.isBytes() ? "B" : "");
     }
 
-    private static String number(QuotaUse quota, long value) {
+    private static String formatAmount(QuotaReport quota, long value) {
         return Formats.amount(value, quota.isBytes());
     }
 
-    private static ActionForm changing(Context ctx, QuotaUse quota, String typed) {
+    private static ActionForm changeForm(Context ctx, QuotaReport quota, String input) {
         return new ActionForm(
-                        "Change " + about(ctx, quota) + "?",
+                        "Change " + describe(ctx, quota) + "?",
                         List.of(
-                                "It limits " + quota.what() + ", and is " + number(quota, quota.most()) + " now.",
-                                "The new value counts from the next call on, on every gateway. It replaces the"
-                                        + " configured one, which is " + number(quota, quota.configured())
-                                        + ", also after a restart, until you go back to that.",
-                                "Nodes, connections and calls that are there stay. New ones above the new value are refused."),
-                        "Change the quota",
-                        back(ctx))
-                .asking(new Field(
+                                "This quota limits " + quota.resource() + ". The current limit is "
+                                        + formatAmount(quota, quota.limit()) + ".",
+                                "The new value applies immediately on all gateways. It overrides the"
+                                        + " configured value (" + formatAmount(quota, quota.configured())
+                                        + "), even after a restart, until you restore the configured value.",
+                                "Existing nodes, connections and calls are not affected. New ones over the limit are refused."),
+                        "Change quota",
+                        quotasPath(ctx))
+                .withFields(new Field(
                         VALUE,
                         "New value",
-                        typed,
-                        quota.isBytes() ? "a size such as 64KiB or 16MiB" : "a number such as 500"));
+                        input,
+                        quota.isBytes() ? "A size, such as 64KiB or 16MiB" : "A number, such as 500"));
     }
 
-    private static ActionForm restoring(Context ctx, QuotaUse quota) {
+    private static ActionForm restoreForm(Context ctx, QuotaReport quota) {
         return new ActionForm(
-                "Go back to the configured value of " + about(ctx, quota) + "?",
-                List.of("It is " + number(quota, quota.most()) + " now, and becomes "
-                        + number(quota, quota.configured())
-                        + " from the next call on. From then on it follows the configuration."),
-                "Use the configured value",
-                back(ctx));
+                "Restore the configured value of " + describe(ctx, quota) + "?",
+                List.of("The limit changes from " + formatAmount(quota, quota.limit()) + " to "
+                        + formatAmount(quota, quota.configured())
+                        + " immediately. From then on, the limit follows the gateway's configuration."),
+                "Restore quota",
+                quotasPath(ctx));
     }
 
-    private static String back(Context ctx) {
+    private static String quotasPath(Context ctx) {
         return "/namespaces/" + ctx.pathParam("name") + "/quotas";
     }
 }

@@ -1,4 +1,4 @@
-/** Asks for a reason before a change, and has the gateway make it. */
+/** The pages on which a user confirms an administrative action, such as removing a node, and gives a reason for it. */
 @NullMarked
 package io.rollcall.adminui.actions;
 

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /api/v1/accounts} and {@code /api/v1/tokens}: who may use the console, without passwords and tokens. For
- * administrators of all namespaces, as the pages.
+ * Serves {@code /api/v1/accounts} and {@code /api/v1/tokens}, which list accounts and API tokens without their secrets.
+ * Like the corresponding pages, these endpoints require the administrator role in all namespaces.
  */
 public final class AccountApi {
     private final Accounts accounts;
@@ -29,16 +29,16 @@ public final class AccountApi {
 
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/accounts", ctx -> {
-            requireManager(ctx);
+            requireAccountManager(ctx);
             ctx.json(new Users(accounts.all().stream().map(User::of).toList()));
         });
         routes.get("/api/v1/tokens", ctx -> {
-            requireManager(ctx);
+            requireAccountManager(ctx);
             ctx.json(new Tokens(tokens.all().stream().map(Token::of).toList()));
         });
     }
 
-    private static void requireManager(Context ctx) {
+    private static void requireAccountManager(Context ctx) {
         Viewer.of(ctx).requireAccountManager();
     }
 
@@ -46,29 +46,30 @@ public final class AccountApi {
 
     record Tokens(List<Token> tokens) {}
 
-    /** @param passwordDue whether the one-time password was not changed yet */
-    record User(String user, Access access, boolean passwordDue) {
-        static User of(Account of) {
-            return new User(of.name(), Access.of(of.access()), of.hasOneTimePassword());
+    /** @param mustChangePassword whether the user still has to replace a one-time password */
+    record User(String user, Access access, boolean mustChangePassword) {
+        static User of(Account account) {
+            return new User(account.name(), Access.of(account.access()), account.hasOneTimePassword());
         }
     }
 
-    record Token(String name, Access access, String createdBy, Instant createdAt, Instant end) {
-        static Token of(ApiToken of) {
-            return new Token(of.name(), Access.of(of.access()), of.createdBy(), of.createdAt(), of.end());
+    record Token(String name, Access access, String createdBy, Instant createdAt, Instant expiresAt) {
+        static Token of(ApiToken token) {
+            return new Token(
+                    token.name(), Access.of(token.access()), token.createdBy(), token.createdAt(), token.end());
         }
     }
 
     /**
-     * @param everywhere the role in all namespaces; null: none
-     * @param namespaces the role in single ones
+     * @param globalRole the role in all namespaces, or null if there is none
+     * @param namespaces the roles in individual namespaces, by namespace name
      */
-    record Access(@Nullable String everywhere, SortedMap<String, String> namespaces) {
-        static Access of(io.rollcall.adminui.viewer.Access of) {
-            Role everywhere = of.everywhere();
+    record Access(@Nullable String globalRole, SortedMap<String, String> namespaces) {
+        static Access of(io.rollcall.adminui.viewer.Access access) {
+            Role globalRole = access.everywhere();
             SortedMap<String, String> namespaces = new TreeMap<>();
-            of.namespaces().forEach((name, role) -> namespaces.put(name, role.word()));
-            return new Access(everywhere == null ? null : everywhere.word(), namespaces);
+            access.namespaces().forEach((name, role) -> namespaces.put(name, role.label()));
+            return new Access(globalRole == null ? null : globalRole.label(), namespaces);
         }
     }
 }

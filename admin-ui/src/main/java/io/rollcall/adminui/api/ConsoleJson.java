@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.javalin.json.JavalinJackson;
 
-/** The JSON format: names in snake_case as in the proto, instants as ISO-8601, nothing left out. */
+/**
+ * The JSON format of the console's HTTP API. Field names use snake_case as in the protobuf messages, timestamps use ISO
+ * 8601, and null fields are included.
+ */
 public final class ConsoleJson {
 
     private ConsoleJson() {}

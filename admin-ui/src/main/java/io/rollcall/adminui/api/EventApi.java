@@ -2,40 +2,43 @@ package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleReports;
-import io.rollcall.adminui.ConsoleReports.CheckedLines;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
-import io.rollcall.adminui.events.EventAddress;
+import io.rollcall.adminui.ConsoleReports.VerifiedLines;
+import io.rollcall.adminui.events.EventRequests;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /api/v1/audit}, filtered like the page of events, and {@code /api/v1/audit/{line}}. */
+/**
+ * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{line}}.
+ */
 public final class EventApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/audit", ctx -> {
             ConsoleReports reports = Viewer.of(ctx).backend().reports();
-            EventPage page = reports.events(EventAddress.query(ctx, EventAddress.MOST));
+            EventPage page = reports.events(EventRequests.query(ctx, EventRequests.MAX_EVENTS));
             ctx.json(new Events(
                     page.since().orElse(null),
                     page.hasOlder(),
-                    reports.checkedLines().orElse(null),
+                    reports.verifiedLines().orElse(null),
                     page.events().stream().map(Event::of).toList()));
         });
         routes.get(
                 "/api/v1/audit/{line}",
-                ctx -> ctx.json(Event.of(EventAddress.event(Viewer.of(ctx).backend(), EventAddress.line(ctx)))));
+                ctx -> ctx.json(Event.of(EventRequests.event(Viewer.of(ctx).backend(), EventRequests.line(ctx)))));
     }
 
     /**
-     * @param since the oldest event that is held in memory
-     * @param checkedLines of the audit log; null for those who do not see all namespaces
+     * @param since the time of the oldest event in memory
+     * @param verifiedLines the range of audit log lines whose hash chain is intact; null unless the user has access to
+     *     all namespaces
      */
     record Events(
             @Nullable Instant since,
             boolean hasOlder,
-            @Nullable CheckedLines checkedLines,
+            @Nullable VerifiedLines verifiedLines,
             List<Event> events) {}
 
     record Event(
@@ -43,7 +46,7 @@ public final class EventApi {
             Instant time,
             String kind,
             String namespace,
-            List<String> what,
+            List<String> descriptions,
             String caller,
             String from,
             String serial,
@@ -52,21 +55,21 @@ public final class EventApi {
             String message,
             String remedy,
             @Nullable Integer node) {
-        static Event of(GatewayEvent of) {
+        static Event of(GatewayEvent event) {
             return new Event(
-                    of.line(),
-                    of.time(),
-                    NamespaceJson.word(of.kind()),
-                    of.namespace(),
-                    of.what(),
-                    of.caller(),
-                    of.address(),
-                    of.certificate(),
-                    of.method(),
-                    of.reason(),
-                    of.message(),
-                    of.remedy(),
-                    of.node().isEmpty() ? null : of.node().getAsInt());
+                    event.line(),
+                    event.time(),
+                    NamespaceJson.lowerCaseName(event.kind()),
+                    event.namespace(),
+                    event.descriptions(),
+                    event.caller(),
+                    event.address(),
+                    event.certificate(),
+                    event.method(),
+                    event.reason(),
+                    event.message(),
+                    event.remedy(),
+                    event.node().isEmpty() ? null : event.node().getAsInt());
         }
     }
 }

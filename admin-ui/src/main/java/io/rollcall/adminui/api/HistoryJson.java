@@ -11,39 +11,40 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last hour of a namespace.
+ * The history of a namespace over the last hour.
  *
- * @param interval between two numbers of a list, in seconds
- * @param sampledAt when the last number of each list was measured
- * @param heartbeats accepted in each interval
- * @param silence 99 of 100 live nodes were heard from within so many seconds; null: there was no live node
- * @param joined registration sessions that began in each interval
- * @param left those that ended
+ * @param interval the time between two samples, in seconds
+ * @param sampledAt the time of the last sample in each list
+ * @param heartbeats the number of heartbeats accepted in each interval
+ * @param heartbeatAge the 99th percentile of the nodes' heartbeat ages (the time since the last heartbeat), in seconds.
+ *     Failed nodes are excluded. A sample is null if there was no node to measure.
+ * @param joined the number of nodes that joined in each interval
+ * @param left the number of nodes that left in each interval
  */
 record HistoryJson(
         double interval,
         Instant sampledAt,
         List<Leader> leaders,
         List<Integer> heartbeats,
-        List<@Nullable Double> silence,
+        List<@Nullable Double> heartbeatAge,
         List<Integer> active,
         List<Integer> suspected,
         List<Integer> failed,
         List<Integer> joined,
         List<Integer> left) {
 
-    static HistoryJson of(NamespaceHistory of, Duration interval) {
+    static HistoryJson of(NamespaceHistory history, Duration interval) {
         return new HistoryJson(
                 interval.toMillis() / 1_000.0,
-                of.sampledAt(),
-                of.leaders().stream().map(Leader::of).toList(),
-                list(of.heartbeats()),
-                seconds(of.silenceMillis()),
-                list(of.active()),
-                list(of.suspected()),
-                list(of.failed()),
-                list(of.joined()),
-                list(of.left()));
+                history.sampledAt(),
+                history.leaders().stream().map(Leader::of).toList(),
+                list(history.heartbeats()),
+                seconds(history.heartbeatAgeMillis()),
+                list(history.active()),
+                list(history.suspected()),
+                list(history.failed()),
+                list(history.joined()),
+                list(history.left()));
     }
 
     private static List<Integer> list(Samples samples) {
@@ -58,10 +59,11 @@ record HistoryJson(
         return seconds;
     }
 
-    /** @param nodeId null: there was none */
+    /** @param nodeId the leader's id, or null if there was no leader */
     record Leader(Instant since, @Nullable Integer nodeId, long term) {
-        static Leader of(LeaderSpan of) {
-            return new Leader(of.since(), of.node().isPresent() ? of.node().getAsInt() : null, of.term());
+        static Leader of(LeaderSpan span) {
+            return new Leader(
+                    span.since(), span.node().isPresent() ? span.node().getAsInt() : null, span.term());
         }
     }
 }

@@ -2,8 +2,8 @@ package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.adminui.connect.JoinProgress;
 import io.rollcall.adminui.connect.JoinStep;
-import io.rollcall.adminui.connect.Joining;
 import io.rollcall.adminui.nodes.NodePage;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /api/v1/namespaces/{name}/nodes/{id}/joining}: how far a node has come on its way to the first heartbeat, also
- * one that the registry does not know yet.
+ * Serves {@code /api/v1/namespaces/{name}/nodes/{id}/joining}, which reports how far a new node has progressed from
+ * connecting to sending its first heartbeat. The node does not have to be registered yet.
  */
 public final class JoinApi {
     private final Clock clock;
@@ -24,29 +24,32 @@ public final class JoinApi {
     public void register(RoutesConfig routes) {
         routes.get(
                 "/api/v1/namespaces/{name}/nodes/{id}/joining",
-                ctx -> ctx.json(
-                        Joining.of(Viewer.of(ctx).backend(), ctx.pathParam("name"), NodePage.id(ctx), clock.instant())
-                                .map(Steps::of)
-                                .orElseThrow(() -> new NotFoundResponse("There is no namespace of this name."))));
+                ctx -> ctx.json(JoinProgress.of(
+                                Viewer.of(ctx).backend(), ctx.pathParam("name"), NodePage.id(ctx), clock.instant())
+                        .map(Steps::of)
+                        .orElseThrow(() -> new NotFoundResponse("Namespace not found."))));
     }
 
     record Steps(boolean connected, List<Step> steps) {
-        static Steps of(Joining of) {
-            return new Steps(of.isConnected(), of.steps().stream().map(Step::of).toList());
+        static Steps of(JoinProgress progress) {
+            return new Steps(
+                    progress.isConnected(),
+                    progress.steps().stream().map(Step::of).toList());
         }
     }
 
     /**
-     * @param state waiting, done or failed
-     * @param refusal why it failed
+     * @param state {@code waiting}, {@code done} or {@code failed}
+     * @param refusal the audit event in which the gateway refused the node at this step, or null if the step has not
+     *     failed
      */
     record Step(String name, String state, String detail, EventApi.@Nullable Event refusal) {
-        static Step of(JoinStep of) {
+        static Step of(JoinStep step) {
             return new Step(
-                    of.name(),
-                    NamespaceJson.word(of.state()),
-                    of.detail(),
-                    of.refusal().map(EventApi.Event::of).orElse(null));
+                    step.name(),
+                    NamespaceJson.lowerCaseName(step.state()),
+                    step.detail(),
+                    step.refusal().map(EventApi.Event::of).orElse(null));
         }
     }
 }

@@ -18,8 +18,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * {@code /api/v1/namespaces}, one of them, its nodes and its last hour; durations are numbers of seconds. Lists take the
- * filters and orders of their pages, and come all at once, unless a {@code page} of nodes is asked for.
+ * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Durations are in seconds. Lists
+ * accept the same filter and sort parameters as the corresponding pages. Only node lists are paginated, and only if the
+ * request has a {@code page} parameter.
  */
 public final class NamespaceApi {
 
@@ -33,25 +34,26 @@ public final class NamespaceApi {
                                 .map(NamespaceJson::of)
                                 .toList())));
         routes.get("/api/v1/namespaces/{name}", ctx -> {
-            NamespaceDetail detail = wanted(ctx);
+            NamespaceDetail detail = requestedNamespace(ctx);
             ctx.json(new Namespace(
                     NamespaceJson.of(detail.summary()),
                     seconds(detail.heartbeatInterval()),
                     seconds(detail.nodeTimeout()),
-                    MeshJson.of(Viewer.of(ctx)
+                    XdsJson.of(Viewer.of(ctx)
                             .backend()
                             .reports()
-                            .mesh(detail.summary().name()))));
+                            .xds(detail.summary().name()))));
         });
         routes.get("/api/v1/namespaces/{name}/history", ctx -> {
             OverviewBackend overview = Viewer.of(ctx).backend().overview();
             ctx.json(overview.history(ctx.pathParam("name"))
-                    .map(one -> HistoryJson.of(one, overview.gatewayHistory().interval()))
-                    .orElseThrow(() -> new NotFoundResponse("Nothing is kept of a namespace of this name.")));
+                    .map(history ->
+                            HistoryJson.of(history, overview.gatewayHistory().interval()))
+                    .orElseThrow(() -> new NotFoundResponse("No history found for this namespace.")));
         });
         routes.get("/api/v1/namespaces/{name}/nodes", ctx -> {
-            NamespaceDetail detail = wanted(ctx);
-            NodeSelection selection = selected(ctx, detail);
+            NamespaceDetail detail = requestedNamespace(ctx);
+            NodeSelection selection = selectNodes(ctx, detail);
             ctx.json(new Nodes(
                     detail.summary().name(),
                     detail.summary().revision(),
@@ -59,29 +61,31 @@ public final class NamespaceApi {
                     nodes(ctx, selection).stream().map(NodeJson::of).toList()));
         });
         routes.get("/api/v1/namespaces/{name}/nodes.csv", ctx -> {
-            NamespaceDetail detail = wanted(ctx);
+            NamespaceDetail detail = requestedNamespace(ctx);
             ctx.contentType("text/csv; charset=utf-8; header=present");
             ctx.header(
                     "Content-Disposition",
                     "attachment; filename=\"" + detail.summary().name() + "-nodes.csv\"");
-            ctx.result(NodeCsv.of(nodes(ctx, selected(ctx, detail))));
+            ctx.result(NodeCsv.of(nodes(ctx, selectNodes(ctx, detail))));
         });
     }
 
-    private static NodeSelection selected(Context ctx, NamespaceDetail detail) {
+    private static NodeSelection selectNodes(Context ctx, NamespaceDetail detail) {
         return NodeSelection.of(detail.nodes(), NodeQuery.of(new Parameters(ctx)));
     }
 
-    /** Returns all that were found, unless a page of them is asked for. */
+    /**
+     * Returns the requested page of the matching nodes, or all matching nodes if the request does not specify a page.
+     */
     private static List<NodeView> nodes(Context ctx, NodeSelection selection) {
         return ctx.queryParam("page") == null ? selection.found() : selection.rows();
     }
 
-    private static NamespaceDetail wanted(Context ctx) {
+    private static NamespaceDetail requestedNamespace(Context ctx) {
         return Viewer.of(ctx)
                 .backend()
                 .namespace(ctx.pathParam("name"))
-                .orElseThrow(() -> new NotFoundResponse("There is no namespace of this name."));
+                .orElseThrow(() -> new NotFoundResponse("Namespace not found."));
     }
 
     private static double seconds(Duration duration) {
@@ -91,8 +95,8 @@ public final class NamespaceApi {
     record Namespaces(List<NamespaceJson> namespaces) {}
 
     record Namespace(
-            @JsonUnwrapped NamespaceJson namespace, double heartbeatInterval, double nodeTimeout, MeshJson mesh) {}
+            @JsonUnwrapped NamespaceJson namespace, double heartbeatInterval, double nodeTimeout, XdsJson xds) {}
 
-    /** @param found how many nodes match, on all pages */
-    record Nodes(String namespace, long revision, int found, List<NodeJson> nodes) {}
+    /** @param matched the total number of nodes that match the filter, before pagination */
+    record Nodes(String namespace, long revision, int matched, List<NodeJson> nodes) {}
 }

@@ -1,6 +1,6 @@
 package io.rollcall.adminui.api;
 
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.LeaderView;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import java.time.Instant;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A namespace without its nodes. */
+/** The JSON summary of a namespace, which omits the node list. */
 record NamespaceJson(
         String name,
         long revision,
@@ -17,35 +17,40 @@ record NamespaceJson(
         long term,
         @Nullable Leader leader,
         Counts nodes,
-        List<Notice> attention) {
+        List<IssueJson> issues) {
 
-    static NamespaceJson of(NamespaceSummary of) {
+    static NamespaceJson of(NamespaceSummary namespace) {
         return new NamespaceJson(
-                of.name(),
-                of.revision(),
-                of.epoch(),
-                word(of.bootstrap()),
-                of.term(),
-                of.leader().map(Leader::of).orElse(null),
-                new Counts(of.nodes(), of.active(), of.suspected(), of.failed()),
-                of.attention().stream().map(Notice::of).toList());
+                namespace.name(),
+                namespace.revision(),
+                namespace.epoch(),
+                lowerCaseName(namespace.bootstrap()),
+                namespace.term(),
+                namespace.leader().map(Leader::of).orElse(null),
+                new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed()),
+                namespace.issues().stream().map(IssueJson::of).toList());
     }
 
-    static String word(Enum<?> value) {
+    static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
     record Leader(int nodeId, String address, Instant since) {
-        static Leader of(LeaderView of) {
-            return new Leader(of.nodeId(), of.address(), of.since());
+        static Leader of(LeaderView leader) {
+            return new Leader(leader.nodeId(), leader.address(), leader.since());
         }
     }
 
     record Counts(int total, int active, int suspected, int failed) {}
 
-    record Notice(String severity, String what, Instant since, String consequence, String remedy) {
-        static Notice of(Attention of) {
-            return new Notice(word(of.severity()), of.what(), of.since(), of.consequence(), of.remedy());
+    record IssueJson(String severity, String summary, Instant since, String consequence, String remedy) {
+        static IssueJson of(Issue issue) {
+            return new IssueJson(
+                    lowerCaseName(issue.severity()),
+                    issue.summary(),
+                    issue.since(),
+                    issue.consequence(),
+                    issue.remedy());
         }
     }
 }

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /api/v1/namespaces/{name}/nodes/{id}}: what the page of a node shows. */
+/** Serves {@code /api/v1/namespaces/{name}/nodes/{id}}, the JSON equivalent of a node's page. */
 public final class NodeApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/namespaces/{name}/nodes/{id}", ctx -> {
@@ -31,12 +31,18 @@ public final class NodeApi {
             String from,
             CertificateView certificate,
             @Nullable TokenView token) {
-        static Connection of(ConnectionView of) {
-            return new Connection(of.address(), of.certificate(), of.token().orElse(null));
+        static Connection of(ConnectionView connection) {
+            return new Connection(
+                    connection.address(),
+                    connection.certificate(),
+                    connection.token().orElse(null));
         }
     }
 
-    /** @param incarnation unsigned, as text, since JavaScript has no integers of 64 bits; 0: the client sends none */
+    /**
+     * @param incarnation the unsigned number that identifies this run of the node's process, or 0 if the client did not
+     *     send one. The number is encoded as a string because JavaScript numbers cannot hold 64-bit integers.
+     */
     record Node(
             String namespace,
             @JsonUnwrapped NodeJson node,

@@ -9,9 +9,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node, with the field names of NodeInfo; {@code silence} is in seconds.
+ * A node, with the field names of the proto message {@code NodeInfo}.
  *
- * @param leaderClaim what it last reported about the leader; null: nothing since the gateway started
+ * @param heartbeatAge the time since the last heartbeat, in seconds
+ * @param leaderClaim the node's last report of which node is the leader, or null if the node has sent no report since
+ *     the gateway started
  */
 record NodeJson(
         int nodeId,
@@ -23,36 +25,36 @@ record NodeJson(
         Instant joinTimestamp,
         Map<String, String> metadata,
         boolean leader,
-        boolean founder,
-        double silence,
+        boolean bootstrapNode,
+        double heartbeatAge,
         long revision,
         @Nullable Claim leaderClaim) {
 
-    static NodeJson of(NodeView of) {
+    static NodeJson of(NodeView node) {
         return new NodeJson(
-                of.id(),
-                of.host(),
-                of.port(),
-                of.capabilities(),
-                NamespaceJson.word(of.state()),
-                of.lastSeen(),
-                of.joinedAt(),
-                new TreeMap<>(of.metadata()),
-                of.leader(),
-                of.founder(),
-                of.silence().toMillis() / 1_000.0,
-                of.revision(),
-                of.claim().map(Claim::of).orElse(null));
+                node.id(),
+                node.host(),
+                node.port(),
+                node.capabilities(),
+                NamespaceJson.lowerCaseName(node.state()),
+                node.lastSeen(),
+                node.joinedAt(),
+                new TreeMap<>(node.metadata()),
+                node.leader(),
+                node.bootstrapNode(),
+                node.heartbeatAge().toMillis() / 1_000.0,
+                node.revision(),
+                node.claim().map(Claim::of).orElse(null));
     }
 
     /**
-     * @param term 0: it gave none
-     * @param onRecord whether the registry agrees with it now
-     * @param refusal what the node was answered if it was refused; empty: it was accepted
+     * @param term the reported term, or 0 if the report had none
+     * @param matchesRegistry whether the report matches the leader and term that the gateway currently has recorded
+     * @param refusal the error that the node received if the report was refused, or empty if the report was accepted
      */
-    record Claim(int leaderId, long term, Instant at, boolean onRecord, String refusal) {
-        static Claim of(LeaderClaim of) {
-            return new Claim(of.leader(), of.term(), of.at(), of.isOnRecord(), of.refusal());
+    record Claim(int leaderId, long term, Instant at, boolean matchesRegistry, String refusal) {
+        static Claim of(LeaderClaim claim) {
+            return new Claim(claim.leader(), claim.term(), claim.at(), claim.matchesRegistry(), claim.refusal());
         }
     }
 }

@@ -3,19 +3,23 @@ package io.rollcall.adminui.api;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
-import io.rollcall.adminui.ConsoleReports.QuotaUse;
+import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.viewer.Viewer;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /api/v1/namespaces/{name}/quotas}: what a namespace may use, and how much of it does; sizes in bytes. */
+/**
+ * Serves {@code /api/v1/namespaces/{name}/quotas}, which lists a namespace's quotas and their usage. Sizes are in
+ * bytes.
+ */
 public final class QuotaApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/namespaces/{name}/quotas", ctx -> {
             String name = ctx.pathParam("name");
-            List<QuotaUse> quotas = Viewer.of(ctx).backend().reports().quotas(name);
+            List<QuotaReport> quotas = Viewer.of(ctx).backend().reports().quotas(name);
             if (quotas.isEmpty()) {
-                throw new NotFoundResponse("There is no namespace of this name.");
+                throw new NotFoundResponse("Namespace not found.");
             }
             ctx.json(new Quotas(name, quotas.stream().map(Quota::of).toList()));
         });
@@ -24,24 +28,35 @@ public final class QuotaApi {
     record Quotas(String namespace, List<Quota> quotas) {}
 
     /**
-     * @param quota its name in the configuration
-     * @param used null: a rate
-     * @param value in force
-     * @param configured in force where there is no {@code change}
+     * @param quota the name of the setting
+     * @param used the amount in use, or null for a rate limit
+     * @param value the limit in effect
+     * @param configured the limit from the configuration, which applies if {@code change} is null
      */
     record Quota(
             String quota,
             @Nullable Long used,
             long value,
             long configured,
-            @Nullable QuotaChange change) {
-        static Quota of(QuotaUse of) {
+            @Nullable Change change) {
+        static Quota of(QuotaReport usage) {
             return new Quota(
-                    of.setting(),
-                    of.used().isPresent() ? of.used().getAsLong() : null,
-                    of.most(),
-                    of.configured(),
-                    of.change().orElse(null));
+                    usage.setting(),
+                    usage.used().isPresent() ? usage.used().getAsLong() : null,
+                    usage.limit(),
+                    usage.configured(),
+                    usage.change().map(Change::of).orElse(null));
+        }
+    }
+
+    /**
+     * A quota override as the API returns it. The API uses this record instead of {@link QuotaChange}, which serializes
+     * its {@code reason} field under the name {@code "because"} to match the storage format.
+     */
+    record Change(String namespace, String quota, String value, String by, Instant at, String reason) {
+        static Change of(QuotaChange change) {
+            return new Change(
+                    change.namespace(), change.quota(), change.value(), change.by(), change.at(), change.reason());
         }
     }
 }

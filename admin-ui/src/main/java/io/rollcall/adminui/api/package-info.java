@@ -1,4 +1,4 @@
-/** The console's state as JSON under /api/v1. */
+/** The JSON API under {@code /api/v1}, which returns the data that the console's pages show. */
 @NullMarked
 package io.rollcall.adminui.api;
 

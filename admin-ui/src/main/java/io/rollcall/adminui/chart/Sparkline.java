@@ -3,10 +3,11 @@ package io.rollcall.adminui.chart;
 import io.rollcall.adminui.Samples;
 
 /**
- * A small line chart, from 0 to the largest number of its own or of another line.
+ * A small line chart. The y axis runs from 0 to the largest sample, unless the caller requests a larger range.
  *
- * @param line an SVG path, {@value #WIDTH} wide and {@value #HEIGHT} high; empty if there is nothing to draw
- * @param area the path around what is below the line
+ * @param line the SVG path of the line, {@value #WIDTH} wide and {@value #HEIGHT} high; empty if there is nothing to
+ *     draw
+ * @param area the SVG path of the area below the line
  */
 public record Sparkline(String line, String area) {
     public static final int WIDTH = 120;
@@ -17,16 +18,17 @@ public record Sparkline(String line, String area) {
     }
 
     /**
-     * Neighbours share a point, which shows the largest of them. Negative numbers are gaps.
+     * Creates a sparkline. Adjacent samples are merged into one point that shows their maximum, and negative samples
+     * are drawn as gaps.
      *
-     * @param least the number at the top, unless there is a larger one
+     * @param minYRange the minimum range of the y axis
      */
-    public static Sparkline of(Samples samples, int least) {
+    public static Sparkline of(Samples samples, int minYRange) {
         int perPoint = (samples.size() + WIDTH - 1) / WIDTH;
         int points = perPoint == 0 ? 0 : samples.size() / perPoint;
         int offset = samples.size() - points * perPoint;
         int[] values = new int[points];
-        int largest = least;
+        int largest = minYRange;
         for (int i = 0; i < points; i++) {
             values[i] = -1;
             for (int j = 0; j < perPoint; j++) {
@@ -34,16 +36,16 @@ public record Sparkline(String line, String area) {
             }
             largest = Math.max(largest, values[i]);
         }
-        return points < 2 ? new Sparkline("", "") : drawn(values, largest);
+        return points < 2 ? new Sparkline("", "") : draw(values, largest);
     }
 
-    /** Returns the height of a number on a chart with this number at the top. */
+    /** Returns the y coordinate of a value on an axis that runs from 0 to {@code top}. */
     public static double y(long value, long top) {
-        // One pixel is left above and below for the width of the line.
+        // Leave one pixel at the top and bottom for the stroke width.
         return HEIGHT - 1 - (HEIGHT - 2.0) * value / top;
     }
 
-    private static Sparkline drawn(int[] values, int largest) {
+    private static Sparkline draw(int[] values, int largest) {
         SvgPath line = new SvgPath();
         SvgPath area = new SvgPath();
         for (int i = 0; i < values.length; i++) {
@@ -62,7 +64,7 @@ public record Sparkline(String line, String area) {
             }
             area.lineTo(x, y);
             if (isFirst && isLast) {
-                line.horizontalTo(x + 0.5); // a single point between two gaps is seen, too
+                line.horizontalTo(x + 0.5); // Make an isolated point visible.
             }
             if (isLast) {
                 area.verticalTo(HEIGHT).close();

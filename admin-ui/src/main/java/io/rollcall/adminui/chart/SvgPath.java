@@ -1,6 +1,6 @@
 package io.rollcall.adminui.chart;
 
-/** Builds the {@code d} of an SVG path; lengths get one decimal at most. Used by one thread. */
+/** Builds the {@code d} attribute of an SVG path, rounding coordinates to one decimal. Not thread-safe. */
 final class SvgPath {
     private final StringBuilder data = new StringBuilder();
 
@@ -25,7 +25,10 @@ final class SvgPath {
         return this;
     }
 
-    /** By hand: a formatter takes ten times as long, and charts are drawn for every change. */
+    /**
+     * Appends a command and a coordinate. The number is formatted by hand, because a Formatter is ten times slower and
+     * charts are redrawn on every change.
+     */
     private SvgPath add(char command, double length) {
         long tenths = Math.round(10 * length);
         data.append(command).append(tenths / 10);

@@ -1,4 +1,4 @@
-/** Small charts as SVG, without a script. */
+/** Small SVG charts that need no JavaScript. */
 @NullMarked
 package io.rollcall.adminui.chart;
 

@@ -1,41 +1,43 @@
 package io.rollcall.adminui.connect;
 
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.QueryString;
 import io.rollcall.adminui.page.ShellCommand;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * The content of the page that helps a node to connect.
+ * The model of the "Connect a node" page.
  *
- * @param namespaces that are served
- * @param joining the chosen node; of no namespace if none is served
+ * @param namespaces the names of the available namespaces
+ * @param progress how far the selected node has progressed in joining. If the user cannot access any namespace,
+ *     {@code progress.namespace()} is an empty string.
  */
-public record ConnectModel(List<String> namespaces, Joining joining, Language language, GatewayView gateway) {
+public record ConnectModel(List<String> namespaces, JoinProgress progress, Language language, GatewayView gateway) {
 
     public String namespace() {
-        return joining.namespace();
+        return progress.namespace();
     }
 
     public int node() {
-        return joining.node();
+        return progress.node();
     }
 
-    public String credentials() {
+    public String credentialsDirectory() {
         return "dev-certs/" + namespace() + "/node-" + node();
     }
 
-    /** Returns the command that makes development certificates for this node. */
-    public String certificates() {
+    /** Returns the command that creates development certificates for this node. */
+    public String certificatesCommand() {
         return "scripts/dev-certs dev-certs --namespace " + namespace() + ":" + node() + "-" + node();
     }
 
-    public String program() {
-        return language.program(gateway.address(), credentials());
+    public String sampleCode() {
+        return language.sampleCode(gateway.address(), credentialsDirectory());
     }
 
-    public String in(Language other) {
+    public String urlFor(Language other) {
         return "/connect"
                 + new QueryString()
                         .with("namespace", namespace())
@@ -43,13 +45,16 @@ public record ConnectModel(List<String> namespaces, Joining joining, Language la
                         .with("language", other.name().toLowerCase(Locale.ROOT));
     }
 
-    /** Returns where the steps of this node are as JSON. */
-    public String json() {
-        return "/api/v1/namespaces/" + namespace() + "/nodes/" + node() + "/joining";
-    }
-
-    /** Returns the command that goes the same steps from the node's side. */
-    public String command() {
-        return ShellCommand.ofNode("doctor", gateway.address(), namespace(), node());
+    /**
+     * Returns an API path and a shell command for checking on this node without a browser. The API path reports the
+     * node's progress in joining. The command, {@code rollcall doctor}, diagnoses the connection from the node's side.
+     */
+    ApiEquivalent api() {
+        if (namespaces.isEmpty()) {
+            return new ApiEquivalent("/api/v1/namespaces");
+        }
+        return new ApiEquivalent(
+                "/api/v1/namespaces/" + namespace() + "/nodes/" + node() + "/joining",
+                ShellCommand.ofNode("doctor", gateway.address(), namespace(), node()));
     }
 }

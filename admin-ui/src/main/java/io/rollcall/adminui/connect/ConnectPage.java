@@ -11,7 +11,10 @@ import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
 
-/** {@code /connect}: what to run for a new node, and how far it has come. */
+/**
+ * Serves {@code /connect}. The page shows the commands that start a new node, and then tracks the node's progress as it
+ * joins.
+ */
 public final class ConnectPage {
     private final Pages pages;
     private final Clock clock;
@@ -23,27 +26,33 @@ public final class ConnectPage {
 
     public void register(RoutesConfig routes) {
         routes.get("/connect", ctx -> {
-            Parameters asked = new Parameters(ctx);
-            String namespace = asked.text("namespace");
-            int node = asked.number("node", 1, 1, Integer.MAX_VALUE);
-            Language language = asked.word("language", Language.class).orElse(Language.SHELL);
-            pages.live(ctx, () -> view(Viewer.of(ctx).backend(), namespace, node, language));
+            Parameters parameters = new Parameters(ctx);
+            String namespace = parameters.text("namespace");
+            int node = parameters.number("node", 1, 1, Integer.MAX_VALUE);
+            Language language = parameters.enumValue("language", Language.class).orElse(Language.SHELL);
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend(), namespace, node, language));
         });
     }
 
-    private View view(ConsoleBackend backend, String asked, int node, Language language) {
+    private View view(ConsoleBackend backend, String requestedNamespace, int node, Language language) {
         List<NamespaceSummary> summaries = backend.namespaces();
         List<String> namespaces = summaries.stream().map(NamespaceSummary::name).toList();
-        Joining joining = namespaces.isEmpty() && asked.isEmpty()
-                ? new Joining("", node, List.of())
-                : Joining.of(backend, asked.isEmpty() ? namespaces.get(0) : asked, node, clock.instant())
-                        .orElseThrow(() -> new NotFoundResponse("There is no namespace of this name."));
+        JoinProgress progress = namespaces.isEmpty() && requestedNamespace.isEmpty()
+                ? new JoinProgress("", node, List.of())
+                : JoinProgress.of(
+                                backend,
+                                requestedNamespace.isEmpty() ? namespaces.get(0) : requestedNamespace,
+                                node,
+                                clock.instant())
+                        .orElseThrow(() -> new NotFoundResponse("Namespace not found."));
+        ConnectModel model = new ConnectModel(namespaces, progress, language, backend.gateway());
         return new View(
                 "Connect a node",
                 "connect",
                 "/api/v1/events",
                 View.revision(summaries),
+                model.api(),
                 "connect.jte",
-                new ConnectModel(namespaces, joining, language, backend.gateway()));
+                model);
     }
 }

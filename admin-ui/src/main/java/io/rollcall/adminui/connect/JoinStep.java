@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A step on a node's way to its first heartbeat.
+ * One step in connecting a new node, such as completing the TLS handshake or registering.
  *
- * @param detail what the gateway saw; empty: nothing yet
- * @param refusal why it failed
+ * @param detail what the gateway observed in this step, such as the node's address, or empty if the step is not done
+ * @param refusal the audit event in which the gateway refused the node at this step, if any
  */
 public record JoinStep(String name, State state, String detail, Optional<GatewayEvent> refusal) {
 
@@ -21,40 +21,45 @@ public record JoinStep(String name, State state, String detail, Optional<Gateway
         FAILED
     }
 
-    /** Returns the steps in their order. A step that is behind a later one is done, also if its trace is gone. */
+    /**
+     * Returns the steps in order. A completed step implies that the earlier steps are complete. For example, a
+     * registered node has passed the certificate step even if its connection has since closed.
+     */
     static List<JoinStep> of(JoinReport report, Optional<GatewayEvent> refusal) {
         Optional<ConnectionView> connection = report.connection();
         boolean isRegistered = report.registeredAt().isPresent();
         boolean hasToken =
                 isRegistered || connection.flatMap(ConnectionView::token).isPresent();
         boolean hasCertificate = hasToken || connection.isPresent();
-        Optional<GatewayEvent> last = isRegistered ? Optional.empty() : refusal;
-        Optional<GatewayEvent> ofCertificate =
-                last.filter(event -> event.namespace().isEmpty());
-        Optional<GatewayEvent> ofToken = last.filter(event -> event.reason().startsWith("TOKEN_"));
-        Optional<GatewayEvent> ofCall = last.filter(event -> ofCertificate.isEmpty() && ofToken.isEmpty());
+        Optional<GatewayEvent> lastRefusal = isRegistered ? Optional.empty() : refusal;
+        Optional<GatewayEvent> certificateRefusal =
+                lastRefusal.filter(event -> event.namespace().isEmpty());
+        Optional<GatewayEvent> tokenRefusal =
+                lastRefusal.filter(event -> event.reason().startsWith("TOKEN_"));
+        Optional<GatewayEvent> callRefusal =
+                lastRefusal.filter(event -> certificateRefusal.isEmpty() && tokenRefusal.isEmpty());
         return List.of(
                 step(
                         "TCP and TLS",
-                        hasCertificate || last.isPresent(),
-                        connection.map(ConnectionView::address).or(() -> last.map(GatewayEvent::address)),
+                        hasCertificate || lastRefusal.isPresent(),
+                        connection.map(ConnectionView::address).or(() -> lastRefusal.map(GatewayEvent::address)),
                         Optional.empty()),
                 step(
                         "Certificate",
-                        hasCertificate || ofToken.isPresent() || ofCall.isPresent(),
-                        connection.map(it ->
-                                "ends on " + Formats.moment(it.certificate().until())),
-                        ofCertificate),
+                        hasCertificate || tokenRefusal.isPresent() || callRefusal.isPresent(),
+                        connection.map(open -> "Expires "
+                                + Formats.timestamp(open.certificate().expiresAt())),
+                        certificateRefusal),
                 step(
                         "Token",
                         hasToken,
                         connection.flatMap(ConnectionView::token).map(token -> token.id()),
-                        ofToken),
-                step("Registered", isRegistered, report.registeredAt().map(Formats::moment), ofCall),
+                        tokenRefusal),
+                step("Registered", isRegistered, report.registeredAt().map(Formats::timestamp), callRefusal),
                 step(
                         "First heartbeat",
-                        report.heardAt().isPresent(),
-                        report.heardAt().map(latest -> "the latest at " + Formats.moment(latest)),
+                        report.lastHeartbeatAt().isPresent(),
+                        report.lastHeartbeatAt().map(latest -> "Last received " + Formats.timestamp(latest)),
                         Optional.empty()));
     }
 

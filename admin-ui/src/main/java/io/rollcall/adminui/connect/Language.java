@@ -1,10 +1,10 @@
 package io.rollcall.adminui.connect;
 
-/** A language in which a node can be connected. */
+/** A programming language for which the "Connect a node" page shows sample code. */
 public enum Language {
     SHELL("Shell") {
         @Override
-        String program(String gateway, String credentials) {
+        String sampleCode(String gateway, String credentials) {
             return """
                     scripts/rollcall join --target %s \\
                       --credentials %s \\
@@ -14,7 +14,7 @@ public enum Language {
     },
     JAVA("Java") {
         @Override
-        String program(String gateway, String credentials) {
+        String sampleCode(String gateway, String credentials) {
             return """
                     GatewayClient client = GatewayClient.builder()
                             .target("%s")
@@ -27,7 +27,7 @@ public enum Language {
     },
     PYTHON("Python") {
         @Override
-        String program(String gateway, String credentials) {
+        String sampleCode(String gateway, String credentials) {
             return """
                     from rollcall import GatewayClient
 
@@ -48,10 +48,10 @@ public enum Language {
     }
 
     /**
-     * Returns what registers a node and keeps it registered.
+     * Returns sample code that registers a node and keeps it registered.
      *
-     * @param gateway where nodes connect, as {@code host:port}
-     * @param credentials the directory with the node's files
+     * @param gateway the address to which nodes connect, as {@code host:port}
+     * @param credentials the directory that contains the node's credentials
      */
-    abstract String program(String gateway, String credentials);
+    abstract String sampleCode(String gateway, String credentials);
 }

@@ -1,4 +1,4 @@
-/** Helps a new node to its first heartbeat. */
+/** The page that guides a user through connecting a new node. */
 @NullMarked
 package io.rollcall.adminui.connect;
 

@@ -1,13 +1,12 @@
 package io.rollcall.adminui.events;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import java.time.Instant;
 
 /**
- * The content of the page of one event.
+ * The model of the page for a single event.
  *
- * @param revision of all namespaces
- * @param now when it was created
+ * @param revision the sum of the revisions of all namespaces, which the browser uses to detect that the page is stale
+ * @param now the time of rendering
  */
-public record EventModel(GatewayEvent event, GatewayView gateway, long revision, Instant now) {}
+public record EventModel(GatewayEvent event, long revision, Instant now) {}

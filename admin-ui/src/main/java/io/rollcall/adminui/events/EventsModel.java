@@ -1,9 +1,8 @@
 package io.rollcall.adminui.events;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
-import io.rollcall.adminui.ConsoleReports.CheckedLines;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.QueryString;
@@ -11,43 +10,42 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The content of the list of events.
+ * The model of the event list.
  *
- * @param checkedLines of the audit log; empty: the viewer does not see them
- * @param revision of all namespaces
- * @param now when it was created
+ * @param verifiedLines the range of audit log lines whose hash chain is intact, or empty if the user may not see that
+ *     range
+ * @param revision the sum of the revisions of all namespaces, which the browser uses to detect that the page is stale
+ * @param now the time of rendering
  */
 public record EventsModel(
-        EventQuery query,
-        EventPage page,
-        Optional<CheckedLines> checkedLines,
-        GatewayView gateway,
-        long revision,
-        Instant now) {
+        EventQuery query, EventPage page, Optional<VerifiedLines> verifiedLines, long revision, Instant now) {
 
-    /** Returns whether the newest events are shown, so that the list follows what happens. */
+    /**
+     * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new
+     * events occur.
+     */
     public boolean isNewest() {
         return query.before() == Long.MAX_VALUE;
     }
 
-    /** Returns the query part of the address of this list. */
-    public String address() {
-        return address(query.before());
+    /** Returns the URL query string that selects the current page of events. */
+    public String queryString() {
+        return queryString(query.before());
     }
 
-    public String newest() {
-        return address(Long.MAX_VALUE);
+    public String newestQueryString() {
+        return queryString(Long.MAX_VALUE);
     }
 
-    /** Returns the query part of the address of the events before these. */
-    public String older() {
-        return address(page.events().get(page.events().size() - 1).line());
+    /** Returns the query string of the next page, which has older events. */
+    public String olderQueryString() {
+        return queryString(page.events().get(page.events().size() - 1).line());
     }
 
-    private String address(long before) {
+    private String queryString(long before) {
         return new QueryString()
                 .with("namespace", query.namespace().orElse(""))
-                .with("kind", query.kind().map(Parameters::word).orElse(""))
+                .with("kind", query.kind().map(Parameters::enumValue).orElse(""))
                 .with(
                         "node",
                         query.node().isEmpty()
@@ -59,7 +57,7 @@ public record EventsModel(
                 .toString();
     }
 
-    /** Returns a caller without what all have in common: {@code alpha/node/7} of its SPIFFE ID. */
+    /** Returns the caller's name for display. A SPIFFE ID is shortened to a form such as {@code alpha/node/7}. */
     public static String caller(GatewayEvent event) {
         int namespace = event.caller().indexOf("/ns/");
         return event.caller().startsWith("spiffe://") && namespace > 0

@@ -3,17 +3,18 @@ package io.rollcall.adminui.events;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 
 /**
- * {@code /events}: who did what, when, from where and why, filtered by the address; {@code /events/{line}}: one of them,
- * under its number in the audit log.
+ * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{line}}, a single event
+ * identified by its line number in the audit log.
  */
 public final class EventsPage {
-    private static final int EVENTS = 100;
+    private static final int PAGE_SIZE = 100;
 
     private final Pages pages;
     private final Clock clock;
@@ -25,32 +26,43 @@ public final class EventsPage {
 
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {
-            EventQuery query = EventAddress.query(ctx, EVENTS);
-            pages.live(ctx, () -> list(Viewer.of(ctx).backend(), query));
+            EventQuery query = EventRequests.query(ctx, PAGE_SIZE);
+            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).backend(), query));
         });
         routes.get("/events/{line}", ctx -> {
-            long line = EventAddress.line(ctx);
-            pages.live(ctx, () -> one(Viewer.of(ctx).backend(), line));
+            long line = EventRequests.line(ctx);
+            pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).backend(), line));
         });
     }
 
-    private View list(ConsoleBackend backend, EventQuery query) {
+    private View listView(ConsoleBackend backend, EventQuery query) {
         EventsModel model = new EventsModel(
                 query,
                 backend.reports().events(query),
-                backend.reports().checkedLines(),
-                backend.gateway(),
+                backend.reports().verifiedLines(),
                 View.revision(backend.namespaces()),
                 clock.instant());
-        return new View("Events", "events", "/api/v1/events", model.revision(), "events.jte", model);
+        return new View(
+                "Events",
+                "events",
+                "/api/v1/events",
+                model.revision(),
+                new ApiEquivalent("/api/v1/audit" + model.queryString()),
+                "events.jte",
+                model);
     }
 
-    private View one(ConsoleBackend backend, long line) {
+    private View detailView(ConsoleBackend backend, long line) {
         EventModel model = new EventModel(
-                EventAddress.event(backend, line),
-                backend.gateway(),
-                View.revision(backend.namespaces()),
-                clock.instant());
-        return new View("Event " + line, "events", "/api/v1/events", model.revision(), "event.jte", model);
+                EventRequests.event(backend, line), View.revision(backend.namespaces()), clock.instant());
+
+        return new View(
+                "Event " + line,
+                "events",
+                "/api/v1/events",
+                model.revision(),
+                new ApiEquivalent("/api/v1/audit/" + line),
+                "event.jte",
+                model);
     }
 }

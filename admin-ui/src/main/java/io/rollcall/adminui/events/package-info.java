@@ -1,4 +1,4 @@
-/** Shows what happened, from the audit log's latest lines. */
+/** The pages that show recent events from the audit log. */
 @NullMarked
 package io.rollcall.adminui.events;
 

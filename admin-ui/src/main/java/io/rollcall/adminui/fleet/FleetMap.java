@@ -11,58 +11,68 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The nodes of some namespaces as a few kilobytes of JSON, which {@code fleet.js} draws: each with its cells by ascending
- * id.
+ * The data from which {@code fleet.js} draws the fleet map, a grid with one cell per node. The data is sent as JSON.
+ * Each namespace's cells are ordered by node id and run-length encoded.
  *
  * <pre>
  *   {"nodesPerCell": 1, "hasIds": true, "cells": 8, "more": 0, "groups": [
  *       {"name": "vision-train", "nodes": 6, "cells": "+10a4sf"}, {"name": "orders-raft", "nodes": 2, "cells": "Aa"}]}
  *
- *   a active   s suspected   f failed     as a capital: with the leader     a4: four in a row
- *   +10: the ids 1 to 10 are not in use
+ *   a, s, f   a cell whose state is active, suspected or failed
+ *   A, S, F   the same, for the cell that contains the leader
+ *   a4        four active cells in a row
+ *   +10       the next 10 node ids are unused
  * </pre>
  *
- * <p>Its size is bounded, whatever the number of nodes and namespaces: at most {@value #MOST_GROUPS} namespaces and
- * some {@value #MOST_CELLS} cells. Unused ids are left out if they take too much; then cells have no ids.
+ * <p>The JSON has a bounded size: it holds at most {@value #MAX_GROUPS} namespaces and about {@value #MAX_CELLS} cells.
+ * The field {@code more} counts the namespaces that did not fit. If encoding the unused ids would make the text too
+ * long, the "+N" markers are omitted and {@code hasIds} is false.
  */
 public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, List<Group> groups) {
-    static final int MOST_GROUPS = 60;
-    static final int MOST_CELLS = 12_000;
-    private static final int MOST_CHARACTERS = 12_000;
+    static final int MAX_GROUPS = 60;
+    static final int MAX_CELLS = 12_000;
+    private static final int MAX_CHARACTERS = 12_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A namespace with its encoded cells. */
+    /**
+     * One namespace's section of the map. {@code cells} holds its node states in the run-length encoding described
+     * above.
+     */
     public record Group(String name, int nodes, String cells) {}
 
-    /** @param namespaces in the order in which they are shown */
+    /**
+     * Builds the map for the given namespaces, which must already be sorted in display order.
+     */
     public static FleetMap of(List<NamespaceSummary> namespaces, OverviewBackend backend) {
         List<NamespaceSummary> withNodes =
-                namespaces.stream().filter(one -> one.nodes() > 0).toList();
-        List<NamespaceSummary> shown = withNodes.stream().limit(MOST_GROUPS).toList();
+                namespaces.stream().filter(namespace -> namespace.nodes() > 0).toList();
+        List<NamespaceSummary> shown = withNodes.stream().limit(MAX_GROUPS).toList();
         long nodes = shown.stream().mapToLong(NamespaceSummary::nodes).sum();
-        int perCell = (int) Math.max(1, (nodes + MOST_CELLS - 1) / MOST_CELLS);
+        int perCell = (int) Math.max(1, (nodes + MAX_CELLS - 1) / MAX_CELLS);
         Map<NamespaceSummary, NodeCells> cells = new LinkedHashMap<>();
-        shown.forEach(one -> backend.cells(one.name(), perCell).ifPresent(found -> cells.put(one, found)));
-        boolean hasIds = perCell == 1 && length(encoded(cells, true)) <= MOST_CHARACTERS;
+        shown.forEach(
+                namespace -> backend.cells(namespace.name(), perCell).ifPresent(found -> cells.put(namespace, found)));
+        boolean hasIds = perCell == 1 && length(encode(cells, true)) <= MAX_CHARACTERS;
         return new FleetMap(
                 perCell,
                 hasIds,
                 cells.values().stream().mapToInt(NodeCells::size).sum(),
                 withNodes.size() - cells.size(),
-                encoded(cells, hasIds));
+                encode(cells, hasIds));
     }
 
     private static int length(List<Group> groups) {
-        return groups.stream().mapToInt(one -> one.cells().length()).sum();
+        return groups.stream().mapToInt(group -> group.cells().length()).sum();
     }
 
-    private static List<Group> encoded(Map<NamespaceSummary, NodeCells> cells, boolean withIds) {
+    private static List<Group> encode(Map<NamespaceSummary, NodeCells> cells, boolean withIds) {
         return cells.entrySet().stream()
-                .map(one -> new Group(one.getKey().name(), one.getKey().nodes(), encoded(one.getValue(), withIds)))
+                .map(entry ->
+                        new Group(entry.getKey().name(), entry.getKey().nodes(), encode(entry.getValue(), withIds)))
                 .toList();
     }
 
-    private static String encoded(NodeCells cells, boolean withIds) {
+    private static String encode(NodeCells cells, boolean withIds) {
         StringBuilder text = new StringBuilder();
         int id = 0;
         int run = 0;
@@ -100,12 +110,11 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
         };
     }
 
-    /** Returns it as JSON. */
     public String json() {
         try {
             return JSON.writeValueAsString(this);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("names and numbers always write", e);
+            throw new IllegalStateException("cannot serialize the fleet map", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Many nodes in one picture, a cell each. */
+/** The fleet map, a grid in which the console draws each node as a small cell. */
 @NullMarked
 package io.rollcall.adminui.fleet;
 

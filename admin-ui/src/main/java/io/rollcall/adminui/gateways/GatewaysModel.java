@@ -1,20 +1,18 @@
 package io.rollcall.adminui.gateways;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
-import io.rollcall.adminui.ConsoleReports.SharedStore;
-import io.rollcall.adminui.ConsoleReports.SharingGateway;
+import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
+import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
 import java.time.Instant;
 import java.util.List;
 
 /**
- * The content of the page.
+ * The model of the Gateways page.
  *
- * @param gateway this one
- * @param now when it was created
+ * @param now the time of rendering
  */
-public record GatewaysModel(SharedStore store, GatewayView gateway, Instant now) {
+public record GatewaysModel(GatewayClusterView cluster, Instant now) {
 
-    public List<SharingGateway> gateways() {
-        return store.gateways();
+    public List<GatewayMemberView> gateways() {
+        return cluster.gateways();
     }
 }

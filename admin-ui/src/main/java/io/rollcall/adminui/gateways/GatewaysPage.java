@@ -2,12 +2,16 @@ package io.rollcall.adminui.gateways;
 
 import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 
-/** {@code /gateways}: which gateways share the store, for how many namespaces each decides, and how far each has followed. */
+/**
+ * Serves {@code /gateways}, which lists the members of the gateway cluster with their namespace counts and replication
+ * lag.
+ */
 public final class GatewaysPage {
     private final Pages pages;
     private final Clock clock;
@@ -18,12 +22,21 @@ public final class GatewaysPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/gateways", ctx -> pages.live(ctx, () -> view(Viewer.of(ctx).backend())));
+        routes.get(
+                "/gateways",
+                ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend())));
     }
 
     private View view(ConsoleBackend backend) {
         long revision = View.revision(backend.namespaces());
-        GatewaysModel model = new GatewaysModel(backend.reports().sharedStore(), backend.gateway(), clock.instant());
-        return new View("Gateways", "gateways", "/api/v1/events", revision, "gateways.jte", model);
+        GatewaysModel model = new GatewaysModel(backend.reports().gatewayCluster(), clock.instant());
+        return new View(
+                "Gateways",
+                "gateways",
+                "/api/v1/events",
+                revision,
+                new ApiEquivalent("/api/v1/gateways"),
+                "gateways.jte",
+                model);
     }
 }

@@ -1,4 +1,4 @@
-/** The page of gateways that share a store. */
+/** The page that lists the members of a gateway cluster. */
 @NullMarked
 package io.rollcall.adminui.gateways;
 

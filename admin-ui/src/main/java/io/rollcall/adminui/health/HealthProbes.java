@@ -9,18 +9,20 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * {@code /livez} and {@code /readyz}: 200 or 503 and a short text, for any client, by GET or HEAD.
+ * Serves {@code /livez} and {@code /readyz}. A GET or HEAD request from any client returns 200 or 503 with a short
+ * text.
  *
- * <p>They need no credentials, so they give no detail. A prober's connection counts as unauthenticated.
+ * <p>The probes require no credentials, so their responses contain no details about the gateway. A probe's connection
+ * is subject to the connection limits for unauthenticated clients.
  */
 public final class HealthProbes {
-    /** 503: start the gateway again. */
+    /** The liveness probe. Status 503 means that the gateway should be restarted. */
     public static final String LIVE = "/livez";
 
-    /** 503: send new connections elsewhere. */
+    /** The readiness probe. Status 503 means that new connections should go to another gateway. */
     public static final String READY = "/readyz";
 
-    /** The paths, exempt from sign-in. */
+    /** The probe paths, which do not require a session. */
     public static final Set<String> PATHS = Set.of(LIVE, READY);
 
     private final ConsoleBackend backend;
@@ -30,20 +32,20 @@ public final class HealthProbes {
     }
 
     public void register(RoutesConfig routes) {
-        register(routes, LIVE, ctx -> answer(ctx, backend::isLive, "not live"));
-        register(routes, READY, ctx -> answer(ctx, backend::isReady, "not ready"));
+        register(routes, LIVE, ctx -> respond(ctx, backend::isLive, "not live"));
+        register(routes, READY, ctx -> respond(ctx, backend::isReady, "not ready"));
     }
 
-    /** Registers HEAD too: Javalin would answer it by itself, always with 200. */
+    /** Registers the handler for both GET and HEAD, because Javalin's default HEAD handler always returns 200. */
     private static void register(RoutesConfig routes, String path, Handler handler) {
         routes.get(path, handler);
         routes.head(path, handler);
     }
 
-    private static void answer(Context ctx, BooleanSupplier isWell, String otherwise) {
-        boolean well = isWell.getAsBoolean();
-        ctx.status(well ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE)
+    private static void respond(Context ctx, BooleanSupplier check, String failureText) {
+        boolean isHealthy = check.getAsBoolean();
+        ctx.status(isHealthy ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE)
                 .contentType("text/plain; charset=utf-8")
-                .result((well ? "ok" : otherwise) + "\n");
+                .result((isHealthy ? "ok" : failureText) + "\n");
     }
 }

@@ -1,4 +1,4 @@
-/** Whether the gateway is alive and ready, for balancers and orchestrators: {@code /livez} and {@code /readyz}. */
+/** The liveness and readiness probes for load balancers and orchestrators: {@code /livez} and {@code /readyz}. */
 @NullMarked
 package io.rollcall.adminui.health;
 

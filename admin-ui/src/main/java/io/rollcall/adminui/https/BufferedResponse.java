@@ -8,17 +8,19 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * An answer that is buffered while its handler writes, and sent after the handler has returned. Two kinds are not
- * buffered: event streams, which do not block, and answers longer than {@link HttpsServer#LONGEST_GATHERED}.
- * Unauthenticated clients get none of the latter (a test checks this), so that they cannot hold a thread by not
- * reading.
+ * Buffers a response while the handler writes it, and sends the response after the handler has returned. The handler's
+ * thread therefore does not wait for a slow client.
+ *
+ * <p>Event streams bypass the buffer, because they already use non-blocking writes. Responses larger than
+ * {@link HttpsServer#MAX_BUFFERED_RESPONSE_BYTES} also bypass the buffer, and writing such a response may block. A test
+ * verifies that every response to an unauthenticated client is below that size, so such clients cannot tie up a thread.
  */
 final class BufferedResponse extends Response.Wrapper {
-    private static final String EVENTS = "text/event-stream";
+    private static final String EVENT_STREAM_TYPE = "text/event-stream";
 
-    private final BoundedBytes gathered = new BoundedBytes(HttpsServer.LONGEST_GATHERED);
-    private boolean isStraight;
-    private boolean isWhole;
+    private final BoundedByteBuffer buffer = new BoundedByteBuffer(HttpsServer.MAX_BUFFERED_RESPONSE_BYTES);
+    private boolean isUnbuffered;
+    private boolean isComplete;
 
     BufferedResponse(Request request, Response response) {
         super(request, response);
@@ -26,42 +28,44 @@ final class BufferedResponse extends Response.Wrapper {
 
     @Override
     public void write(boolean last, ByteBuffer content, Callback callback) {
-        if (isStraight || isEvents()) {
-            isStraight = true;
+        if (isUnbuffered || isEventStream()) {
+            isUnbuffered = true;
             super.write(last, content, callback);
-        } else if (gathered.add(content == null ? BufferUtil.EMPTY_BUFFER : content)) {
-            isWhole |= last;
+        } else if (buffer.add(content == null ? BufferUtil.EMPTY_BUFFER : content)) {
+            isComplete |= last;
             callback.succeeded();
         } else {
-            isStraight = true;
+            isUnbuffered = true;
             super.write(
-                    false, gathered.all(), Callback.from(() -> super.write(last, content, callback), callback::failed));
+                    false,
+                    buffer.toByteBuffer(),
+                    Callback.from(() -> super.write(last, content, callback), callback::failed));
         }
     }
 
-    private boolean isEvents() {
+    private boolean isEventStream() {
         String type = getHeaders().get(HttpHeader.CONTENT_TYPE);
-        return type != null && type.startsWith(EVENTS);
+        return type != null && type.startsWith(EVENT_STREAM_TYPE);
     }
 
     @Override
     public boolean hasLastWrite() {
-        return isWhole || super.hasLastWrite();
+        return isComplete || super.hasLastWrite();
     }
 
     @Override
     public void reset() {
         super.reset();
-        gathered.clear();
-        isWhole = false;
+        buffer.clear();
+        isComplete = false;
     }
 
-    /** Sends the answer after the handler has returned. */
+    /** Sends the buffered response. Must be called after the handler has returned. */
     void send(Callback callback) {
-        if (isStraight) {
+        if (isUnbuffered) {
             callback.succeeded();
         } else {
-            super.write(true, gathered.all(), callback);
+            super.write(true, buffer.toByteBuffer(), callback);
         }
     }
 }

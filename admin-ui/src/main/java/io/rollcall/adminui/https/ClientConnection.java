@@ -7,58 +7,60 @@ import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Request;
 
 /**
- * One TCP connection and its unanswered requests. All methods but {@code of} and {@link #trust} are called under the lock
- * of the {@link ClientConnections} that own it.
+ * The state of one TCP connection and its pending requests. All methods except {@code of} and {@link #trust} are called
+ * under the lock of the owning {@link ConnectionLimiter}.
  */
 public final class ClientConnection {
     static final String ATTRIBUTE = "rollcall.connection";
 
     private static final int MANY_REQUESTS = 8;
 
-    private final ClientConnections all;
+    private final ConnectionLimiter limiter;
     private final Connection connection;
     private final String network;
     private final String address;
     private final Deque<PendingRequest> pending = new ArrayDeque<>();
     private boolean isOpen = true;
     private boolean isTrusted;
-    private boolean hasAsked;
-    private long quietSince;
+    private boolean hasSentRequest;
+    private long lastActivity;
 
-    ClientConnection(ClientConnections all, Connection connection, String network, long now) {
-        this.all = all;
+    ClientConnection(ConnectionLimiter limiter, Connection connection, String network, long now) {
+        this.limiter = limiter;
         this.connection = connection;
         this.network = network;
         this.address = String.valueOf(connection.getEndPoint().getRemoteSocketAddress());
-        this.quietSince = now;
+        this.lastActivity = now;
     }
 
-    /** Returns the connection of a request. */
+    /** Returns the connection on which the request arrived. */
     public static ClientConnection of(ServletRequest request) {
         return (ClientConnection) request.getAttribute(ATTRIBUTE);
     }
 
-    /** As {@link #of(ServletRequest)}, outside of servlets. */
+    /** Same as {@link #of(ServletRequest)}, for handlers that are not servlets. */
     public static ClientConnection of(Request request) {
         return (ClientConnection) request.getAttribute(ATTRIBUTE);
     }
 
     /**
-     * Marks the client as signed in or holder of the scrape token: unauthenticated clients can no longer crowd it out.
+     * Marks the client as authenticated. Its connection then no longer counts against the connection limits and is not
+     * evicted to make room for other clients. Has no effect if {@link ClientLimits#maxTrusted} connections are already
+     * exempt.
      */
     public void trust() {
-        all.trust(this);
+        limiter.trust(this);
     }
 
     void begin(PendingRequest request, long now) {
-        hasAsked = true;
+        hasSentRequest = true;
         pending.add(request);
-        quietSince = now;
+        lastActivity = now;
     }
 
     void end(PendingRequest request, long now) {
         pending.remove(request);
-        quietSince = now;
+        lastActivity = now;
     }
 
     void markTrusted() {
@@ -85,35 +87,44 @@ public final class ClientConnection {
         return network;
     }
 
-    /** Returns the time of the last completed request header or answer. */
-    long quietSince() {
-        return quietSince;
+    /** Returns the time at which a request last began or completed, in nanoseconds on the monotonic clock. */
+    long lastActivity() {
+        return lastActivity;
     }
 
-    /** Returns its weight: one for itself and one for each of its requests. */
+    /**
+     * Returns the number of units that this connection uses toward the connection limits: one for the connection itself
+     * and one for each pending request.
+     */
     int weight() {
         return 1 + pending.size();
     }
 
-    /** Returns whether the client waits for the console, not the console for the client. */
+    /**
+     * Returns whether the server is processing one of this connection's requests, as opposed to waiting for the client.
+     */
     boolean isBeingServed() {
         return pending.stream().anyMatch(PendingRequest::isBeingHandled);
     }
 
-    /** Returns whether it has more open requests than a browser that loads a page. */
-    boolean isGreedy() {
+    /**
+     * Returns whether the connection has more pending requests than a browser needs to load a page. Such connections
+     * are evicted first.
+     */
+    boolean hasManyRequests() {
         return pending.size() > MANY_REQUESTS;
     }
 
-    /** Returns whether it has exceeded a time limit. */
-    boolean isLate(ClientLimits limits, long now) {
+    /** Returns whether the client has exceeded one of the timeouts. */
+    boolean isTimedOut(ClientLimits limits, long now) {
         if (pending.isEmpty()) {
-            return now - quietSince > (hasAsked ? limits.nextRequest() : limits.firstRequest()).toNanos();
+            return now - lastActivity
+                    > (hasSentRequest ? limits.nextRequestTimeout() : limits.firstRequestTimeout()).toNanos();
         }
-        return pending.stream().anyMatch(request -> request.isLate(limits, isTrusted, now));
+        return pending.stream().anyMatch(request -> request.isTimedOut(limits, isTrusted, now));
     }
 
-    /** Closes the connection silently, without waiting. */
+    /** Closes the socket without sending a response and without blocking. */
     void close() {
         connection.getEndPoint().close();
     }

@@ -3,28 +3,32 @@ package io.rollcall.adminui.https;
 import java.time.Duration;
 
 /**
- * Limits on clients that have not signed in or sent the scrape token. A connection and each of its unanswered requests
- * count as one.
+ * The connection limits and timeouts of an HTTPS server. Each applies to unauthenticated clients unless stated
+ * otherwise. The limits are measured in units: each open connection is one unit, and each of its pending requests is
+ * another.
  *
- * @param inAll for all of them together
- * @param byNetwork for those of one {@link ClientNetwork}
- * @param trusted connections that have signed in; those above the limit count as unauthenticated again
- * @param firstRequest from the TCP connection to the end of the first request's headers, TLS handshake included
- * @param nextRequest from an answer to the end of the next request's headers
- * @param body from the end of a request's headers to the end of its body, for signed-in clients too
- * @param answer from there until the answer has been read
+ * @param maxTotal the maximum number of units for all unauthenticated clients together
+ * @param maxPerNetwork the maximum number of units for one {@link ClientNetwork}
+ * @param maxTrusted the maximum number of authenticated connections that are exempt from the limits; any further
+ *     authenticated connections are treated as unauthenticated
+ * @param firstRequestTimeout the time allowed from connecting to the end of the first request's headers, including the
+ *     TLS handshake
+ * @param nextRequestTimeout the time allowed from a response to the end of the next request's headers; also applies to
+ *     authenticated clients
+ * @param bodyTimeout the time allowed from the end of a request's headers to the end of its body; also applies to
+ *     authenticated clients
+ * @param responseTimeout the time allowed for the client to read a response, measured from when the response is ready
  */
 public record ClientLimits(
-        int inAll,
-        int byNetwork,
-        int trusted,
-        Duration firstRequest,
-        Duration nextRequest,
-        Duration body,
-        Duration answer) {
+        int maxTotal,
+        int maxPerNetwork,
+        int maxTrusted,
+        Duration firstRequestTimeout,
+        Duration nextRequestTimeout,
+        Duration bodyTimeout,
+        Duration responseTimeout) {
 
-    /** Returns the defaults: 2,000 in all, 1,200 of one network, 500 signed in; 10 s, 75 s, 10 s and 30 s. */
-    public static ClientLimits standard() {
+    public static ClientLimits defaults() {
         return new ClientLimits(
                 2_000,
                 1_200,

@@ -5,15 +5,22 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** The network counted as one client: an IPv4 address, or an IPv6 /64, which usually belongs to one customer. */
+/**
+ * Groups IP addresses into the networks to which per-client limits apply. Each IPv4 address is its own network. IPv6
+ * addresses are grouped by /64 prefix, because one subscriber usually controls a whole /64.
+ */
 public final class ClientNetwork {
     private static final int PREFIX_BYTES = 8;
 
     private ClientNetwork() {}
 
-    /** @param address a literal, as from a socket */
+    /**
+     * Returns a key that identifies the network of an address.
+     *
+     * @param address an IP address literal, as reported by a socket
+     */
     public static String of(String address) {
-        // The interface of a link-local address does not identify the client.
+        // Ignore the zone ID of a link-local address, because the zone ID names a local interface and not the client.
         int zone = address.indexOf('%');
         try {
             InetAddress parsed = InetAddress.getByName(zone < 0 ? address : address.substring(0, zone));

@@ -19,18 +19,29 @@ import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Builds connectors: TLS 1.2/1.3, then HTTP/2 or HTTP/1.1 by ALPN. There is no plaintext port. */
+/**
+ * Builds Jetty connectors that use TLS 1.2/1.3 and negotiate HTTP/2 or HTTP/1.1 with ALPN. There is no plaintext port.
+ */
 public final class HttpsConnector {
 
-    private static final Duration IDLE = Duration.ofSeconds(60);
-    /** Connections that the kernel queues until they are accepted, so that a burst does not drop the next SYN. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+    /** The size of the kernel's accept queue, large enough that a burst of connections does not cause dropped SYNs. */
     private static final int BACKLOG = 512;
-    /** RFC 9113 §6.5.2 recommends no fewer: each open page of a browser is a stream. */
-    private static final int STREAMS = 100;
-    /** HTTP/2's initial window (RFC 9113 §6.9.2); no form is longer. */
-    private static final int WINDOW = 65_535;
+    /**
+     * The limit on concurrent HTTP/2 streams per connection, set to the minimum that RFC 9113 §6.5.2 recommends. Each
+     * open console page uses one stream for its live updates.
+     */
+    private static final int MAX_CONCURRENT_STREAMS = 100;
+    /**
+     * The HTTP/2 flow-control window, kept at the protocol's default (RFC 9113 §6.9.2). Every form that the console
+     * accepts fits in this window.
+     */
+    private static final int RECEIVE_WINDOW_BYTES = 65_535;
 
-    /** Forward secrecy and authenticated encryption only (RFC 9325 §4.2); Jetty's defaults include CBC and DHE. */
+    /**
+     * The enabled cipher suites, all of which provide forward secrecy and authenticated encryption (RFC 9325 §4.2).
+     * Jetty's defaults are not used because they include CBC and DHE suites.
+     */
     private static final String[] CIPHERS = {
         "TLS_AES_256_GCM_SHA384",
         "TLS_AES_128_GCM_SHA256",
@@ -45,14 +56,14 @@ public final class HttpsConnector {
 
     private HttpsConnector() {}
 
-    /** TLS with an identity that {@link #renew} can change. */
+    /** Returns a TLS configuration whose certificate and key can be replaced with {@link #reload}. */
     public static SslContextFactory.Server tls(KeyStore identity) {
-        return tls(identity, new StrongTls(null));
+        return tls(identity, new HardenedSslContextFactory(null));
     }
 
-    /** As {@link #tls}, and clients must have a certificate that {@code trust} accepts. */
+    /** Same as {@link #tls}, but requires a client certificate that {@code trust} accepts. */
     public static SslContextFactory.Server mutualTls(KeyStore identity, X509ExtendedTrustManager trust) {
-        SslContextFactory.Server tls = tls(identity, new StrongTls(trust));
+        SslContextFactory.Server tls = tls(identity, new HardenedSslContextFactory(trust));
         tls.setNeedClientAuth(true);
         return tls;
     }
@@ -65,72 +76,81 @@ public final class HttpsConnector {
         return tls;
     }
 
-    /** TLS without weak signatures, whose clients are verified by a trust manager instead of a list of CAs. */
-    private static final class StrongTls extends SslContextFactory.Server {
-        private final @Nullable X509ExtendedTrustManager clients;
+    /**
+     * A TLS configuration that rejects SHA-1 and MD5 signatures. If the constructor is given a trust manager, that
+     * trust manager verifies client certificates and Jetty's trust store is not used.
+     */
+    private static final class HardenedSslContextFactory extends SslContextFactory.Server {
+        private final @Nullable X509ExtendedTrustManager clientTrustManager;
 
-        /** @param clients null: they have no certificates */
-        StrongTls(@Nullable X509ExtendedTrustManager clients) {
-            this.clients = clients;
+        /**
+         * @param clientTrustManager the trust manager for client certificates, or null if clients do not present any
+         */
+        HardenedSslContextFactory(@Nullable X509ExtendedTrustManager clientTrustManager) {
+            this.clientTrustManager = clientTrustManager;
         }
 
         @Override
         public SSLParameters customize(SSLParameters parameters) {
             SSLParameters customized = super.customize(parameters);
-            customized.setAlgorithmConstraints(new StrongSignatures());
+            customized.setAlgorithmConstraints(new StrongSignatureConstraints());
             return customized;
         }
 
         @Override
         protected TrustManager[] getTrustManagers(KeyStore trustStore, Collection<? extends CRL> crls)
                 throws Exception {
-            return clients == null ? super.getTrustManagers(trustStore, crls) : new TrustManager[] {clients};
+            return clientTrustManager == null
+                    ? super.getTrustManagers(trustStore, crls)
+                    : new TrustManager[] {clientTrustManager};
         }
     }
 
     /**
-     * Uses this identity for new connections; open ones continue.
+     * Replaces the certificate and key for new connections. Open connections are not affected.
      *
-     * @throws IOException if TLS does not accept it; the previous one stays in force
+     * @throws IOException if the new certificate and key cannot be loaded, in which case the previous ones stay active
      */
-    public static void renew(SslContextFactory.Server tls, KeyStore identity) throws IOException {
-        KeyStore before = tls.getKeyStore();
+    public static void reload(SslContextFactory.Server tls, KeyStore identity) throws IOException {
+        KeyStore previous = tls.getKeyStore();
         try {
             tls.reload(factory -> factory.setKeyStore(identity));
         } catch (Exception e) {
-            IOException refused = new IOException("HTTPS does not take the new certificate: " + e.getMessage(), e);
-            goBack(tls, before, refused);
-            throw refused;
+            IOException failure = new IOException("cannot use the new certificate for HTTPS: " + e.getMessage(), e);
+            restore(tls, previous, failure);
+            throw failure;
         }
     }
 
-    /** Restores the previous identity, since a reload that fails half-way leaves none. */
-    private static void goBack(SslContextFactory.Server tls, KeyStore before, IOException because) {
+    /**
+     * Restores the previous certificate and key, because a failed reload can leave Jetty with no certificate at all.
+     */
+    private static void restore(SslContextFactory.Server tls, KeyStore previous, IOException failure) {
         try {
-            tls.reload(factory -> factory.setKeyStore(before));
+            tls.reload(factory -> factory.setKeyStore(previous));
         } catch (Exception e) {
-            because.addSuppressed(e);
+            failure.addSuppressed(e);
         }
     }
 
-    /** Returns the connector of a server. */
-    public static ServerConnector on(
+    /** Creates an HTTPS connector. The caller must add the connector to the server. */
+    public static ServerConnector create(
             Server server,
             HttpConfiguration defaults,
             String host,
             int port,
             SslContextFactory.Server tls,
-            ClientConnections connections) {
+            ConnectionLimiter connections) {
         HttpConfiguration http = new HttpConfiguration(defaults);
         http.setSendServerVersion(false);
-        // Administrators may also use an IP address, which matches no SNI name: do not refuse them.
+        // Disable the SNI host check, because administrators may connect by IP address.
         http.addCustomizer(new SecureRequestCustomizer(false));
         ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory();
         alpn.setDefaultProtocol("http/1.1");
         HTTP2ServerConnectionFactory http2 = new HTTP2ServerConnectionFactory(http);
-        http2.setMaxConcurrentStreams(STREAMS);
-        http2.setInitialStreamRecvWindow(WINDOW);
-        http2.setInitialSessionRecvWindow(WINDOW);
+        http2.setMaxConcurrentStreams(MAX_CONCURRENT_STREAMS);
+        http2.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
+        http2.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
 
         ServerConnector connector = new ServerConnector(
                 server,
@@ -142,7 +162,7 @@ public final class HttpsConnector {
                 new HttpConnectionFactory(http));
         connector.setHost(host);
         connector.setPort(port);
-        connector.setIdleTimeout(IDLE.toMillis());
+        connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         connector.setAcceptQueueSize(BACKLOG);
         connector.addBean(connections);
         return connector;

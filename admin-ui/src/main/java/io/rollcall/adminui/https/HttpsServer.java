@@ -19,61 +19,70 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures servers between the network and what answers: the console's pages, or one handler.
+ * Configures Jetty to serve HTTPS, either for the console's Javalin pages or for a single non-blocking handler. Console
+ * requests pass through these stages:
  *
  * <pre>
- *  connector (TLS, HTTP/2) ──► gRPC callers ──► whole requests and answers ──► Javalin
- *        │ each connection           │ told where nodes connect
- *        └──► {@link ClientConnections}, which closes those that are late or too many
+ *  connector (TLS, HTTP/2) ──► gRPC detection ──► request and response buffering ──► Javalin
  * </pre>
+ *
+ * <p>If a gRPC client connects to the console by mistake, it receives an error that gives the gateway's gRPC address.
+ * {@link ConnectionLimiter} enforces the timeouts and connection limits.
  */
 public final class HttpsServer {
-    /** The longest answer, in bytes, that is buffered before it is sent; a longer one may block a thread. */
-    public static final int LONGEST_GATHERED = 64 * 1024;
+    /**
+     * The maximum size in bytes of a response that is buffered before it is sent. A larger response is written
+     * directly, which can block the handler's thread until the client reads the response.
+     */
+    public static final int MAX_BUFFERED_RESPONSE_BYTES = 64 * 1024;
 
     private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
 
-    private static final int THREADS = 128;
-    private static final int THREADS_KEPT = 4;
-    /** For a handler that waits for nobody. */
-    private static final int FEW_THREADS = 16;
+    private static final int MAX_THREADS = 128;
+    private static final int MIN_THREADS = 4;
+    /** The thread pool size for a server whose handler never blocks. */
+    private static final int MAX_NON_BLOCKING_THREADS = 16;
 
     private static final int NO_BODY = 0;
-    private static final int SECONDS_BETWEEN_CHECKS = 1;
+    private static final int CHECK_INTERVAL_SECONDS = 1;
 
     private HttpsServer() {}
 
     /**
-     * @param longestBody of a request, in bytes
-     * @param nodesConnectTo {@code host:port}, for nodes that connect here by mistake
+     * Configures a Javalin server to use HTTPS and enforce the client limits.
+     *
+     * @param maxBodyBytes the maximum size of a request body in bytes
+     * @param nodeAddress supplies the {@code host:port} of the gateway's gRPC port, which is reported to nodes that
+     *     connect to this HTTPS port by mistake
      */
     public static void configure(
             JavalinConfig config,
             String host,
             int port,
             SslContextFactory.Server tls,
-            int longestBody,
+            int maxBodyBytes,
             ClientLimits limits,
             Ticker ticker,
-            Supplier<String> nodesConnectTo) {
-        ClientConnections connections = new ClientConnections(limits, ticker);
-        config.http.maxRequestSize = longestBody;
-        config.jetty.threadPool = new QueuedThreadPool(THREADS, THREADS_KEPT);
+            Supplier<String> nodeAddress) {
+        ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
+        config.http.maxRequestSize = maxBodyBytes;
+        config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
         config.jetty.modifyServer(server -> {
-            GrpcCallers callers = new GrpcCallers(nodesConnectTo);
-            callers.setHandler(new BufferedExchanges(connections, longestBody, true, ticker));
-            prepare(server, callers, connections);
+            MisdirectedGrpcHandler grpcHandler = new MisdirectedGrpcHandler(nodeAddress);
+            grpcHandler.setHandler(new BufferingHandler(connections, maxBodyBytes, true, ticker));
+            prepare(server, grpcHandler, connections);
         });
-        config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new ErrorAnswers()));
-        config.jetty.addConnector((server, http) -> HttpsConnector.on(server, http, host, port, tls, connections));
+        config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
+        config.jetty.addConnector((server, http) -> HttpsConnector.create(server, http, host, port, tls, connections));
     }
 
     /**
-     * Returns a server whose requests have no body and go to one handler, which never waits. It is not started yet.
+     * Creates, but does not start, a server that passes all requests to one non-blocking handler. Requests must not
+     * have a body.
      *
-     * @param listener notified of each connection, too
+     * @param listener an additional listener that is notified of each connection
      */
-    public static Server of(
+    public static Server create(
             String host,
             int port,
             SslContextFactory.Server tls,
@@ -81,60 +90,64 @@ public final class HttpsServer {
             Connection.Listener listener,
             ClientLimits limits,
             Ticker ticker) {
-        ClientConnections connections = new ClientConnections(limits, ticker);
-        BufferedExchanges exchanges = new BufferedExchanges(connections, NO_BODY, false, ticker);
-        exchanges.setHandler(handler);
-        Server server = new Server(new QueuedThreadPool(FEW_THREADS, THREADS_KEPT));
-        prepare(server, exchanges, connections);
-        ServerConnector connector = HttpsConnector.on(server, new HttpConfiguration(), host, port, tls, connections);
+        ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
+        BufferingHandler bufferingHandler = new BufferingHandler(connections, NO_BODY, false, ticker);
+        bufferingHandler.setHandler(handler);
+        Server server = new Server(new QueuedThreadPool(MAX_NON_BLOCKING_THREADS, MIN_THREADS));
+        prepare(server, bufferingHandler, connections);
+        ServerConnector connector =
+                HttpsConnector.create(server, new HttpConfiguration(), host, port, tls, connections);
         connector.addBean(listener);
         server.addConnector(connector);
         return server;
     }
 
-    private static void prepare(Server server, Handler outermost, ClientConnections connections) {
+    private static void prepare(Server server, Handler outermost, ConnectionLimiter connections) {
         server.setHandler(outermost);
-        server.setErrorHandler(new ErrorAnswers());
+        server.setErrorHandler(new PlainTextErrorHandler());
         server.addEventListener(new LifeCycle.Listener() {
             @Override
             public void lifeCycleStarted(LifeCycle started) {
-                watch(server, connections);
+                scheduleTimeoutCheck(server, connections);
             }
         });
     }
 
     /**
-     * Returns what to throw when a server cannot open its port.
+     * Returns the exception to throw when a server cannot bind its port.
      *
-     * @param what such as "the console"
-     * @param option by which another port is chosen
-     * @param thrown by Jetty or Javalin, which wrap the system's message
+     * @param serverName how the error message refers to the server, such as "the console"
+     * @param option the command-line option that selects the port
+     * @param thrown the exception from Jetty or Javalin, which wraps the operating system's error
      */
-    public static IOException cannotListen(String what, String host, int port, String option, Exception thrown) {
+    public static IOException cannotListen(String serverName, String host, int port, String option, Exception thrown) {
         Throwable cause = thrown;
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
         return new IOException(
-                what + " cannot listen on " + HostPort.text(host, port) + " (" + cause.getMessage()
-                        + "); choose another with --host and " + option,
+                serverName + " cannot listen on " + HostPort.text(host, port) + " (" + cause.getMessage()
+                        + "); choose another address with --host and " + option,
                 thrown);
     }
 
-    /** Starts the check for late connections; it ends with the server, whose scheduler it uses. */
-    private static void watch(Server server, ClientConnections connections) {
+    /**
+     * Schedules the next check for timed-out connections. The check reschedules itself on the server's scheduler, so
+     * checking stops when the server stops.
+     */
+    private static void scheduleTimeoutCheck(Server server, ConnectionLimiter connections) {
         Scheduler scheduler = server.getScheduler();
         scheduler.schedule(
                 () -> {
                     try {
-                        connections.closeLate();
+                        connections.closeTimedOut();
                     } catch (RuntimeException e) {
-                        log.error("Could not close late connections to the console; trying again", e);
+                        log.error("Failed to close timed-out HTTPS connections; will retry", e);
                     } finally {
-                        watch(server, connections);
+                        scheduleTimeoutCheck(server, connections);
                     }
                 },
-                SECONDS_BETWEEN_CHECKS,
+                CHECK_INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
     }
 }

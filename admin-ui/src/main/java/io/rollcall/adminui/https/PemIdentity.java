@@ -1,6 +1,6 @@
 package io.rollcall.adminui.https;
 
-import io.rollcall.pem.OwnChain;
+import io.rollcall.pem.CertificateChain;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import java.io.IOException;
@@ -16,24 +16,31 @@ import java.util.List;
 /** Reads a server's certificate chain and private key from PEM files. */
 public final class PemIdentity {
 
-    /** Not PKCS12, which stretches the password by 10,000 rounds for a key that never leaves the process. */
+    /**
+     * JKS is used instead of PKCS12, which would spend 10,000 rounds of key derivation on protecting a key that never
+     * leaves the process.
+     */
     private static final String KEY_STORE_TYPE = "JKS";
 
-    /** Protects only the key in the in-memory key store. */
+    /**
+     * The KeyStore API requires a password. This one need not be secret, because the key store exists only in memory.
+     */
     static final String KEY_STORE_PASSWORD = "in-memory";
 
     private PemIdentity() {}
 
     /**
-     * @param chain PEM certificates, in any order
-     * @param key the PEM private key of one of them, without password, EC or RSA
-     * @throws IOException if a file cannot be read or has the wrong content; the message names it
+     * Reads the files into an in-memory key store.
+     *
+     * @param chain a file of PEM certificates, in any order
+     * @param key a file with the unencrypted PEM private key (EC or RSA) of one of the certificates
+     * @throws IOException if a file is unreadable or invalid; the message names the file
      */
     public static KeyStore read(Path chain, Path key) throws IOException {
         List<X509Certificate> certificates = certificates(chain);
         PrivateKey privateKey = privateKey(key);
-        Certificate[] path = OwnChain.of(certificates, privateKey)
-                .orElseThrow(() -> new IOException(key + " is not the private key of " + chain))
+        Certificate[] path = CertificateChain.of(certificates, privateKey)
+                .orElseThrow(() -> new IOException(key + " is not the private key of any certificate in " + chain))
                 .path()
                 .toArray(Certificate[]::new);
         try {

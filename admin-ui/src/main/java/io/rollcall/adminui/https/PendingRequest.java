@@ -1,44 +1,51 @@
 package io.rollcall.adminui.https;
 
-/** The progress of a request. Used only under the lock of {@link ClientConnections}. */
+/**
+ * Tracks which stage an HTTP request is in and when that stage began, so that slow clients can be timed out. Guarded by
+ * the lock of {@link ConnectionLimiter}.
+ */
 final class PendingRequest {
-    private long since;
+    private long stageStart;
     private Stage stage = Stage.READING;
 
     private enum Stage {
-        /** The console waits for its body. */
+        /** The server is waiting for the request body. */
         READING,
-        /** The console works on it. */
+        /** The server is processing the request. */
         HANDLING,
-        /** Its answer waits to be read. */
-        ANSWERING
+        /** The server is waiting for the client to read the response. */
+        RESPONDING
     }
 
     PendingRequest(long now) {
-        this.since = now;
+        this.stageStart = now;
     }
 
-    void read(long now) {
-        since = now;
+    void bodyReceived(long now) {
+        stageStart = now;
         stage = Stage.HANDLING;
     }
 
     void handled(long now) {
-        since = now;
-        stage = Stage.ANSWERING;
+        stageStart = now;
+        stage = Stage.RESPONDING;
     }
 
-    /** Returns whether its client waits for the console, not the console for its client. */
+    /** Returns whether the server is processing the request, as opposed to waiting for the client. */
     boolean isBeingHandled() {
         return stage == Stage.HANDLING;
     }
 
-    /** Returns whether it is late. Answers to signed-in users may last for hours, since pages follow a stream. */
-    boolean isLate(ClientLimits limits, boolean isTrusted, long now) {
+    /**
+     * Returns whether the current stage has timed out. A response to an authenticated client never times out, because
+     * the response may be an event stream that stays open for hours.
+     */
+    boolean isTimedOut(ClientLimits limits, boolean isTrusted, long now) {
         return switch (stage) {
-            case READING -> now - since > limits.body().toNanos();
+            case READING -> now - stageStart > limits.bodyTimeout().toNanos();
             case HANDLING -> false;
-            case ANSWERING -> !isTrusted && now - since > limits.answer().toNanos();
+            case RESPONDING ->
+                !isTrusted && now - stageStart > limits.responseTimeout().toNanos();
         };
     }
 }

@@ -1,6 +1,6 @@
 /**
- * HTTPS for the console and for http_sd: TLS 1.2/1.3 and HTTP/2, an identity from PEM files, and limits on clients that
- * are slow or many.
+ * The HTTPS server for the console and for Prometheus HTTP service discovery. It supports TLS 1.2/1.3 and HTTP/2, loads
+ * its certificate from PEM files, disconnects slow clients, and limits the number of connections.
  */
 @NullMarked
 package io.rollcall.adminui.https;

@@ -2,7 +2,7 @@ package io.rollcall.adminui.live;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.ThreadWatch;
+import io.rollcall.adminui.ThreadMonitor;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,15 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies streams that something changed, without the change itself.
+ * Sends a server-sent event to open console pages when a namespace has changed. The event does not describe the change;
+ * it only prompts the page to refresh. The names of changed namespaces are collected in a set, and a periodic task
+ * drains that set. Each run of the task is called a tick.
  *
  * <pre>
- *  writer's thread ──name──► changed (a set) ──each tick──► one event an audience ──► each stream's slot ──► browser
- *    returns at once                          this thread                             never waits
+ *  any thread:       a namespace changes ──► its name is added to the set (returns immediately)
+ *  on every tick:    the set is drained ──► one event per StreamGroup ──► each EventStream ──► browser
  * </pre>
  *
- * <p>A tick costs what has changed and who follows it. One thread owns the ticks; any thread may admit streams or report
- * changes.
+ * <p>The cost of a tick depends on the number of changed namespaces and the number of streams that subscribe to those
+ * namespaces. A single thread runs the ticks, but any thread may add streams or report changes.
  */
 public final class ChangeBroadcaster implements AutoCloseable {
 
@@ -37,97 +39,112 @@ public final class ChangeBroadcaster implements AutoCloseable {
 
     private final ConsoleBackend backend;
     private final LiveTimings timings;
-    private final ThreadWatch watch;
+    private final ThreadMonitor threadMonitor;
     private final Ticker ticker = Ticker.systemTicker();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private final Map<Audience.Scope, Audience> audiences = new HashMap<>(); // guarded by this
+    private final Map<StreamGroup.Scope, StreamGroup> groups = new HashMap<>(); // guarded by this
     private final AtomicLong tick = new AtomicLong();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread one = new Thread(work, "console-live");
-        one.setDaemon(true);
-        return one;
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread worker = new Thread(work, "console-live");
+        worker.setDaemon(true);
+        return worker;
     });
     private final ConsoleBackend.Subscription subscription;
-    private final ScheduledFuture<?> ticking;
-    private long lastAge;
+    private final ScheduledFuture<?> tickTask;
+    private long lastAgeRefresh;
     private long lastPing;
 
-    /** @param watch receives events of the thread that ticks */
-    public ChangeBroadcaster(ConsoleBackend backend, LiveTimings timings, ThreadWatch watch) {
+    /** @param threadMonitor notified of the progress and failures of the broadcaster thread */
+    public ChangeBroadcaster(ConsoleBackend backend, LiveTimings timings, ThreadMonitor threadMonitor) {
         this.backend = backend;
         this.timings = timings;
-        this.watch = watch;
-        this.lastAge = ticker.read();
-        this.lastPing = lastAge;
+        this.threadMonitor = threadMonitor;
+        this.lastAgeRefresh = ticker.read();
+        this.lastPing = lastAgeRefresh;
         this.subscription = backend.onChange(changed::add);
-        long every = timings.tick().toNanos();
-        this.ticking = thread.scheduleWithFixedDelay(this::tickSafely, every, every, TimeUnit.NANOSECONDS);
+        long intervalNanos = timings.tickInterval().toNanos();
+        this.tickTask =
+                scheduler.scheduleWithFixedDelay(this::tickSafely, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the number of ticks that notified streams. */
+    /**
+     * Returns a counter that is incremented whenever open pages may be out of date. A cached rendering of a page is
+     * valid only while the counter is unchanged.
+     */
     public long tick() {
         return tick.get();
     }
 
-    /** Adds a stream and sends it the current revision; empty if the limit of streams is reached. */
-    synchronized Optional<EventStream> admit(Viewer viewer, Optional<String> namespace) {
-        if (streams().size() >= timings.streams()) {
+    /**
+     * Creates an event stream for the given user or API client and sends the current revision as the stream's first
+     * event. Returns empty if the maximum number of streams is already open.
+     */
+    synchronized Optional<EventStream> openStream(Viewer viewer, Optional<String> namespace) {
+        if (streams().size() >= timings.maxStreams()) {
             return Optional.empty();
         }
-        Audience audience = audiences.computeIfAbsent(
-                new Audience.Scope(viewer.access(), namespace),
-                scope -> new Audience(scope, timings.pause().toNanos(), ticker.read()));
-        EventStream stream = new EventStream(viewer, audience::leave);
-        audience.join(stream, backend);
+        StreamGroup group = groups.computeIfAbsent(
+                new StreamGroup.Scope(viewer.access(), namespace),
+                scope -> new StreamGroup(scope, timings.minEventInterval().toNanos(), ticker.read()));
+        EventStream stream = new EventStream(viewer, group::leave);
+        group.join(stream, backend);
         return Optional.of(stream);
     }
 
     private synchronized List<EventStream> streams() {
-        return audiences.values().stream().flatMap(Audience::streams).toList();
+        return groups.values().stream().flatMap(StreamGroup::streams).toList();
     }
 
     private void tickSafely() {
-        watch.cameRound();
+        threadMonitor.heartbeat();
         try {
             tickOnce();
         } catch (RuntimeException | Error e) {
-            watch.failed(e);
-            // A scheduled task that throws never runs again, and no page would be updated.
-            log.error("Could not tell the console's pages about changes; trying again", e);
+            threadMonitor.failed(e);
+            // Do not rethrow. A scheduled task that throws never runs again, so pages would stop updating.
+            log.error("Failed to send live updates to open console pages; will retry", e);
         }
     }
 
     private void tickOnce() {
-        streams().stream().filter(stream -> !stream.isPermitted()).forEach(EventStream::end);
+        streams().stream().filter(stream -> !stream.isPermitted()).forEach(EventStream::close);
         long now = ticker.read();
-        boolean aged = now - lastAge >= timings.age().toNanos();
-        Set<String> names = takeChanged();
-        if (aged) {
-            lastAge = now;
+        boolean isAgeRefreshDue =
+                now - lastAgeRefresh >= timings.ageRefreshInterval().toNanos();
+        Set<String> names = drainChanged();
+        if (isAgeRefreshDue) {
+            lastAgeRefresh = now;
         }
-        if (aged || !names.isEmpty()) {
-            // Before any stream is notified: pages rendered under the new number contain these changes.
+        if (isAgeRefreshDue || !names.isEmpty()) {
+            // Invalidate cached pages before notifying any stream, so that a browser that refreshes in response to an
+            // event gets a page that includes the changes.
             tick.incrementAndGet();
         }
-        broadcast(names, aged, now);
-        if (now - lastPing >= timings.ping().toNanos()) {
+        broadcast(names, isAgeRefreshDue, now);
+        if (now - lastPing >= timings.pingInterval().toNanos()) {
             lastPing = now;
             streams().forEach(EventStream::ping);
         }
     }
 
-    private synchronized void broadcast(Set<String> names, boolean aged, long now) {
-        audiences.values().removeIf(Audience::isEmpty);
-        audiences.values().forEach(audience -> audience.note(names)); // all of them first: what follows may fail
-        audiences.values().forEach(audience -> audience.tell(aged, backend, now));
+    private synchronized void broadcast(Set<String> names, boolean isAgeRefreshDue, long now) {
+        groups.values().removeIf(StreamGroup::isEmpty);
+        // Queue the changes in every stream group before notifying any group. If notifyStreams() throws, the changes
+        // remain queued for the next run of the periodic task.
+        groups.values().forEach(group -> group.queueChanges(names));
+        groups.values().forEach(group -> group.notifyStreams(isAgeRefreshDue, backend, now));
     }
 
-    /** Removes each name before its revision is read, so a change in between is reported again. */
-    private Set<String> takeChanged() {
+    /**
+     * Removes and returns the names of the changed namespaces. The caller reads the state of those namespaces only
+     * afterward, so a concurrent change is never missed. Either the caller's read sees the change, or the change adds
+     * the namespace's name to the set again for the next tick.
+     */
+    private Set<String> drainChanged() {
         Set<String> names = new HashSet<>();
-        for (Iterator<String> each = changed.iterator(); each.hasNext(); ) {
-            names.add(each.next());
-            each.remove();
+        for (Iterator<String> iterator = changed.iterator(); iterator.hasNext(); ) {
+            names.add(iterator.next());
+            iterator.remove();
         }
         return names;
     }
@@ -135,8 +152,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
     @Override
     public void close() {
         subscription.close();
-        ticking.cancel(false);
-        thread.shutdown();
-        streams().forEach(EventStream::end);
+        tickTask.cancel(false);
+        scheduler.shutdown();
+        streams().forEach(EventStream::close);
     }
 }

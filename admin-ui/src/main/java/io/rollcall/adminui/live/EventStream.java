@@ -15,38 +15,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One open stream of server-sent events. It holds one event at most: a newer one replaces an unsent one, since each
- * only asks the page to refresh.
+ * One open stream of server-sent events. It holds at most one pending event. A newer event replaces an unsent one,
+ * because every event only prompts the page to refresh.
  *
- * <p>Writes never block: the broadcaster writes while the stream is ready, and the container's thread continues once a
- * slow browser has read ({@link WriteListener}). The lock is held only for a copy into the container's buffer. The
- * container reports the end of the request, whatever its cause ({@link AsyncListener}).
+ * <p>Writes never block. The broadcaster thread writes as long as the servlet output is ready. If a slow browser falls
+ * behind, the servlet container resumes writing later through {@link WriteListener}. This object's lock is held only
+ * while an event is copied into the container's buffer. The stream closes when the container reports through
+ * {@link AsyncListener} that the request has completed.
  */
 final class EventStream implements WriteListener, AsyncListener {
 
     private static final Logger log = LoggerFactory.getLogger(EventStream.class);
 
     private final Viewer viewer;
-    private final Consumer<EventStream> whenEnded;
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private final Consumer<EventStream> onClose;
+    private final AtomicBoolean closed = new AtomicBoolean();
     private @Nullable AsyncContext request;
     private @Nullable ServletOutputStream output;
     private boolean open;
     private boolean unflushed;
-    private byte @Nullable [] latest;
+    private byte @Nullable [] pendingEvent;
 
-    /** @param whenEnded called once, by the thread that ends it */
-    EventStream(Viewer viewer, Consumer<EventStream> whenEnded) {
+    /** @param onClose called exactly once, on the thread that closes the stream */
+    EventStream(Viewer viewer, Consumer<EventStream> onClose) {
         this.viewer = viewer;
-        this.whenEnded = whenEnded;
+        this.onClose = onClose;
     }
 
-    /** Returns whether its session or token has not ended. */
+    /** Returns whether the session or API token that opened this stream is still valid. */
     boolean isPermitted() {
-        return viewer.isLive().getAsBoolean();
+        return viewer.isValid().getAsBoolean();
     }
 
-    /** Begins to send; from here on only this stream may complete the request. */
+    /**
+     * Starts sending events on the asynchronous request. From then on, this stream is responsible for completing the
+     * request, and the caller must not complete it.
+     */
     void start(AsyncContext async) throws IOException {
         async.setTimeout(0);
         async.addListener(this);
@@ -57,30 +61,30 @@ final class EventStream implements WriteListener, AsyncListener {
         }
     }
 
-    /** Sends an event, replacing one not sent yet. */
+    /** Sends an event, replacing any event that has not been sent yet. */
     void offer(String event) {
         synchronized (this) {
-            latest = event.getBytes(StandardCharsets.UTF_8);
+            pendingEvent = event.getBytes(StandardCharsets.UTF_8);
         }
         send();
     }
 
-    /** Sends a ping unless an event waits. */
+    /** Sends an SSE comment line to keep the connection alive, unless an event is already waiting to be sent. */
     void ping() {
         synchronized (this) {
-            if (latest != null) {
+            if (pendingEvent != null) {
                 return;
             }
-            latest = ":\n\n".getBytes(StandardCharsets.UTF_8);
+            pendingEvent = ":\n\n".getBytes(StandardCharsets.UTF_8);
         }
         send();
     }
 
-    void end() {
-        if (!ended.compareAndSet(false, true)) {
+    void close() {
+        if (!closed.compareAndSet(false, true)) {
             return;
         }
-        whenEnded.accept(this);
+        onClose.accept(this);
         AsyncContext async;
         synchronized (this) {
             async = request;
@@ -94,7 +98,7 @@ final class EventStream implements WriteListener, AsyncListener {
         try {
             async.complete();
         } catch (IllegalStateException e) {
-            log.trace("the request of a viewer had ended already", e);
+            log.trace("The event stream's request had already completed", e);
         }
     }
 
@@ -108,48 +112,49 @@ final class EventStream implements WriteListener, AsyncListener {
 
     @Override
     public void onError(Throwable failure) {
-        // The browser went away: nothing to report.
-        end();
+        // The browser disconnected, which is normal and not worth logging.
+        close();
     }
 
     @Override
     public void onComplete(AsyncEvent event) {
-        end();
+        close();
     }
 
     @Override
     public void onTimeout(AsyncEvent event) {
-        end();
+        close();
     }
 
     @Override
     public void onError(AsyncEvent event) {
-        end();
+        close();
     }
 
     @Override
     public void onStartAsync(AsyncEvent event) {
-        // Only at a second start of the same request, which never happens.
+        // The container calls this only if startAsync() is called again on the same request, which the console never
+        // does.
     }
 
     private void send() {
         try {
             drain();
         } catch (IOException | IllegalStateException e) {
-            // The browser went away between two writes.
-            end();
+            // The browser disconnected between two writes.
+            close();
         }
     }
 
     private synchronized void drain() throws IOException {
         ServletOutputStream out = output;
-        while (out != null && open && !ended.get() && out.isReady()) {
+        while (out != null && open && !closed.get() && out.isReady()) {
             if (unflushed) {
                 unflushed = false;
                 out.flush();
-            } else if (latest != null) {
-                byte[] event = latest;
-                latest = null;
+            } else if (pendingEvent != null) {
+                byte[] event = pendingEvent;
+                pendingEvent = null;
                 unflushed = true;
                 out.write(event);
             } else {

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The event streams of pages: {@code /api/v1/events} for all, and one per namespace. */
+/**
+ * Serves the streams of server-sent events that prompt open console pages to refresh. {@code /api/v1/events} covers all
+ * namespaces, and {@code /api/v1/namespaces/{name}/events} covers a single namespace.
+ */
 public final class EventStreams {
 
     private final ChangeBroadcaster broadcaster;
@@ -24,17 +27,17 @@ public final class EventStreams {
         routes.get("/api/v1/namespaces/{name}/events", ctx -> {
             String name = ctx.pathParam("name");
             if (Viewer.of(ctx).backend().summary(name).isEmpty()) {
-                throw new NotFoundResponse("There is no namespace of this name.");
+                throw new NotFoundResponse("Namespace not found.");
             }
             open(ctx, Optional.of(name));
         });
     }
 
     private void open(Context ctx, Optional<String> namespace) {
-        Optional<EventStream> stream = broadcaster.admit(Viewer.of(ctx), namespace);
+        Optional<EventStream> stream = broadcaster.openStream(Viewer.of(ctx), namespace);
         if (stream.isEmpty()) {
             ctx.header("Retry-After", "10");
-            Problem.json(ctx, HttpStatus.SERVICE_UNAVAILABLE, "As many pages are open as the console serves.");
+            Problem.json(ctx, HttpStatus.SERVICE_UNAVAILABLE, "Too many console pages are open. Try again later.");
             return;
         }
         ctx.contentType("text/event-stream; charset=utf-8");
@@ -43,15 +46,16 @@ public final class EventStreams {
     }
 
     /**
-     * @return a future that never completes: otherwise Javalin would write to a request that may be over by then; the
-     *     stream completes the request itself
+     * Starts the stream and returns a future for Javalin. On success the future never completes, because the stream
+     * completes the request itself. Completing the future would make Javalin write to a request that may already be
+     * finished.
      */
     private static CompletableFuture<Void> start(EventStream stream, Context ctx) {
         try {
             stream.start(ctx.req().getAsyncContext());
             return new CompletableFuture<>();
         } catch (IOException e) {
-            stream.end();
+            stream.close();
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -3,18 +3,26 @@ package io.rollcall.adminui.live;
 import java.time.Duration;
 
 /**
- * The limits and intervals of live updates.
+ * The limits and intervals for the server-sent events that keep open console pages up to date.
  *
- * @param streams the most streams open at a time
- * @param tick how long changes are collected before they are signalled together
- * @param pause the least time between two signals of changes to a page: of constant change nobody can read more
- * @param age the time after which pages refresh without a change, so that "6.2 s ago" stays true
- * @param ping the time after which a silent stream gets a comment, to keep proxies open and detect dead sockets
+ * @param maxStreams the maximum number of open streams
+ * @param tickInterval the period over which changes are batched into one event
+ * @param minEventInterval the minimum interval between two change events sent to a page, so that the page stays
+ *     readable while a namespace changes constantly
+ * @param ageRefreshInterval the interval at which pages refresh without a change, to keep relative times such as "6.2 s
+ *     ago" accurate
+ * @param pingInterval the interval at which an idle stream is sent an SSE comment line, to keep proxy connections open
+ *     and detect dead sockets
  */
-public record LiveTimings(int streams, Duration tick, Duration pause, Duration age, Duration ping) {
+public record LiveTimings(
+        int maxStreams,
+        Duration tickInterval,
+        Duration minEventInterval,
+        Duration ageRefreshInterval,
+        Duration pingInterval) {
 
-    /** Returns the defaults: 200 streams, 200 ms, 500 ms, 2 s, 15 s. */
-    public static LiveTimings standard() {
+    /** Returns the limits and intervals used in production. */
+    public static LiveTimings defaults() {
         return new LiveTimings(
                 200, Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(15));
     }

@@ -1,4 +1,7 @@
-/** Notifies open pages of changes: one thread, one pending event per stream, no blocking. */
+/**
+ * Uses server-sent events to notify open browser pages that their data has changed. One thread serves all streams
+ * without blocking, and each stream holds at most one pending event.
+ */
 @NullMarked
 package io.rollcall.adminui.live;
 

@@ -9,11 +9,11 @@ import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.signin.ScrapeToken;
 
 /**
- * {@code /metrics}, in Prometheus' text format, for requests that send {@code Authorization: Bearer} with the scrape
- * token. Signed-in administrators need the token too; sessions are not accepted here.
+ * Serves {@code /metrics} in the Prometheus text format. Requests must send a bearer token that {@link ScrapeToken}
+ * accepts. Session cookies are not accepted, so even signed-in administrators need a token.
  */
 public final class MetricsPage {
-    /** The path, exempt from sign-in. */
+    /** The URL path of the metrics. Requests for this path require a bearer token instead of a console session. */
     public static final String PATH = "/metrics";
 
     private static final String TEXT_FORMAT = "text/plain; version=0.0.4; charset=utf-8";
@@ -27,20 +27,21 @@ public final class MetricsPage {
     }
 
     public void register(RoutesConfig routes) {
-        // Before the route: Javalin answers HEAD by itself, and other methods do not reach the route either.
+        // Check the token in a before-handler so that the check covers every HTTP method. Javalin answers HEAD requests
+        // itself, without calling the GET handler.
         routes.before(PATH, this::requireToken);
         routes.get(PATH, ctx -> ctx.contentType(TEXT_FORMAT).result(backend.metrics()));
     }
 
     private void requireToken(Context ctx) {
-        if (token.isSentIn(ctx.header(Header.AUTHORIZATION))) {
+        if (token.accepts(ctx.header(Header.AUTHORIZATION))) {
             ClientConnection.of(ctx.req()).trust();
         } else {
             ctx.status(HttpStatus.UNAUTHORIZED)
                     .header(Header.WWW_AUTHENTICATE, "Bearer")
                     .contentType("text/plain; charset=utf-8")
-                    .result(
-                            "expected 'Authorization: Bearer' with the token of the file metrics-token, or an API token for all namespaces\n")
+                    .result("missing or invalid token; send 'Authorization: Bearer TOKEN', where TOKEN is the contents"
+                            + " of the metrics-token file or an API token that has access to all namespaces\n")
                     .skipRemainingHandlers();
         }
     }

@@ -1,4 +1,4 @@
-/** The gateway's metrics for Prometheus, at {@code /metrics}. */
+/** Serves the gateway's Prometheus metrics at {@code /metrics}. */
 @NullMarked
 package io.rollcall.adminui.metrics;
 

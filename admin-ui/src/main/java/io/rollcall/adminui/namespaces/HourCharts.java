@@ -5,9 +5,9 @@ import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.NamespaceHistory;
 import io.rollcall.adminui.NamespaceHistory.LeaderSpan;
 import io.rollcall.adminui.Samples;
-import io.rollcall.adminui.chart.Columns;
+import io.rollcall.adminui.chart.ColumnChart;
 import io.rollcall.adminui.chart.Sparkline;
-import io.rollcall.adminui.chart.Steps;
+import io.rollcall.adminui.chart.TermChart;
 import io.rollcall.adminui.chart.TimeAxis;
 import io.rollcall.adminui.page.Formats;
 import java.time.Duration;
@@ -17,16 +17,18 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The last hour of a namespace as charts on one time axis. A restart forgets the samples, but not the terms:
+ * Charts of a namespace's last hour on a common time axis. A gateway restart discards the sampled values but keeps the
+ * history of Raft terms, so the term chart can reach further back than the others:
  *
  * <pre>
- *   heartbeats  ░░░░░░░░░░░░░░░╭─╮╭─────    ░ not recorded
- *   term        ─────┐┌─────────────────
+ *                     gateway restart ┐
+ *   heartbeats chart    (no samples)  ╭─╮╭─────
+ *   term chart        ─────────────────────────
  * </pre>
  *
- * @param interval between two samples
- * @param recordedSince when the first of the samples was taken, or will be
- * @param nodeTimeout the silence after which a lease ends
+ * @param interval the time between two samples
+ * @param recordedSince the time at which the first sample was or will be taken
+ * @param nodeTimeout the time without a heartbeat after which a lease expires
  */
 public record HourCharts(
         NamespaceHistory history,
@@ -47,71 +49,89 @@ public record HourCharts(
                 .filter(recordedSince::isAfter)
                 .orElse(recordedSince);
         return new HourCharts(
-                history, interval, TimeAxis.reaching(earliest, now), recordedSince, detail.nodeTimeout(), gateway);
+                history, interval, TimeAxis.covering(earliest, now), recordedSince, detail.nodeTimeout(), gateway);
     }
 
-    /** Returns whether there was any node in this time. */
+    /** Returns whether the namespace had any node during the recorded period. */
     public boolean hasNodes() {
         return Samples.sum(List.of(history.active(), history.suspected(), history.failed(), history.left()))
                         .largest()
                 > 0;
     }
 
-    /** Returns the width of the time that was not recorded, in percent; 0 also for less than one. */
+    /**
+     * Returns the percentage of the time axis that lies before the first sample and therefore has no data. A percentage
+     * below 1 is returned as 0.
+     */
     public double unrecorded() {
         double percent = Math.min(100, axis.percent(recordedSince));
         return percent < 1 ? 0 : percent;
     }
 
-    /** Returns whether the gateway started within this time, so that it cannot know what was before. */
-    public boolean hasStarted() {
+    /**
+     * Returns whether the gateway started during the charted period, in which case the start of that period has no
+     * samples.
+     */
+    public boolean startedWithinAxis() {
         return gateway.startedAt().isAfter(axis.start());
     }
 
-    private Samples placed(Samples samples) {
-        return axis.place(samples, history.sampledAt(), interval);
+    private Samples aligned(Samples samples) {
+        return axis.align(samples, history.sampledAt(), interval);
     }
 
     public Sparkline heartbeats() {
         return Sparkline.of(
-                placed(history.heartbeats()), withRoom(history.heartbeats().largest()));
+                aligned(history.heartbeats()), withHeadroom(history.heartbeats().largest()));
     }
 
-    /** Leaves some room at the top, so that an even line does not look like a full box. */
-    private static int withRoom(int largest) {
+    /**
+     * Returns a y axis maximum slightly above the largest value. Without this headroom, a constant series would fill
+     * the whole chart and look like a solid box.
+     */
+    private static int withHeadroom(int largest) {
         return Math.toIntExact(Math.max(1, largest * 9L / 8));
     }
 
-    /** Returns the heartbeats a second in the newest interval, such as "5.8"; empty before the first sample. */
+    /**
+     * Returns the heartbeats per second during the latest sampling interval, such as "5.8", or empty if there are no
+     * samples yet.
+     */
     public Optional<String> rate() {
-        return newest(history.heartbeats()).map(this::aSecond);
+        return newest(history.heartbeats()).map(this::perSecond);
     }
 
     public String highestRate() {
-        return aSecond(history.heartbeats().largest());
+        return perSecond(history.heartbeats().largest());
     }
 
-    private String aSecond(int heartbeats) {
+    private String perSecond(int heartbeats) {
         return Formats.decimal(heartbeats / (double) interval.toSeconds());
     }
 
-    public Sparkline silence() {
-        return Sparkline.of(placed(history.silenceMillis()), silenceAtTop());
+    public Sparkline heartbeatAge() {
+        return Sparkline.of(aligned(history.heartbeatAgeMillis()), heartbeatAgeRange());
     }
 
-    /** Returns where the node timeout is on the chart of {@link #silence}. */
+    /**
+     * Returns the y coordinate of the horizontal line that marks the node timeout on the {@link #heartbeatAge} chart.
+     */
     public double timeoutLine() {
-        return Sparkline.y(nodeTimeout.toMillis(), silenceAtTop());
+        return Sparkline.y(nodeTimeout.toMillis(), heartbeatAgeRange());
     }
 
-    private int silenceAtTop() {
-        return withRoom(Math.max(
-                Math.toIntExact(nodeTimeout.toMillis()), history.silenceMillis().largest()));
+    private int heartbeatAgeRange() {
+        return withHeadroom(Math.max(
+                Math.toIntExact(nodeTimeout.toMillis()),
+                history.heartbeatAgeMillis().largest()));
     }
 
-    /** Returns within which time 99 of 100 nodes were heard from, such as "3.2 s"; empty: there is no live node. */
-    public Optional<String> silenceNow() {
-        return newest(history.silenceMillis())
+    /**
+     * Returns the latest 99th percentile of the nodes' heartbeat ages, formatted like "3.2 s". A node's heartbeat age
+     * is the time since its last heartbeat. Returns empty if there are no active or suspected nodes.
+     */
+    public Optional<String> currentHeartbeatAge() {
+        return newest(history.heartbeatAgeMillis())
                 .filter(millis -> millis >= 0)
                 .map(millis -> Formats.age(Duration.ofMillis(millis)));
     }
@@ -120,8 +140,8 @@ public record HourCharts(
         return samples.size() == 0 ? Optional.empty() : Optional.of(samples.last());
     }
 
-    public Columns changes() {
-        return Columns.of(placed(history.joined()), placed(history.left()));
+    public ColumnChart changes() {
+        return ColumnChart.of(aligned(history.joined()), aligned(history.left()));
     }
 
     public String joined() {
@@ -136,16 +156,16 @@ public record HourCharts(
         return IntStream.range(0, samples.size()).mapToLong(samples::get).sum();
     }
 
-    public Steps terms() {
-        return Steps.of(history.leaders(), axis);
+    public TermChart terms() {
+        return TermChart.of(history.leaders(), axis);
     }
 
-    /** Returns how often the term changed in this time. */
+    /** Returns the number of times that the Raft term changed during the charted period. */
     public int elections() {
-        List<LeaderSpan> shown = history.leaders();
-        return (int) IntStream.range(1, shown.size())
-                .filter(i -> shown.get(i).since().isAfter(axis.start())
-                        && shown.get(i).term() != shown.get(i - 1).term())
+        List<LeaderSpan> spans = history.leaders();
+        return (int) IntStream.range(1, spans.size())
+                .filter(i -> spans.get(i).since().isAfter(axis.start())
+                        && spans.get(i).term() != spans.get(i - 1).term())
                 .count();
     }
 }

@@ -6,9 +6,10 @@ import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.EventPage;
-import io.rollcall.adminui.ConsoleReports.QuotaUse;
+import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.fleet.FleetMap;
 import io.rollcall.adminui.nodes.NodeSelection;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.ShellCommand;
 import java.time.Instant;
 import java.util.List;
@@ -16,23 +17,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The content of a namespace's page.
+ * The model of a namespace's page.
  *
- * @param nodes that its address asks for
- * @param changes the latest of them
- * @param map of its nodes if they are too many for a ring, else of none
- * @param hour the charts of the last hour; empty: nothing is kept of it
- * @param mayAct whether the viewer may reset the bootstrap
- * @param now when it was created
+ * @param nodes the nodes that match the request's query
+ * @param changes the latest events that changed the namespace's nodes, leader or bootstrap state
+ * @param map the data for the fleet map, a grid with one cell per node. The map has no cells if the namespace is small,
+ *     because the page then draws the nodes in a circle instead (see {@link #ring}).
+ * @param hour the charts of the last hour, or empty if the namespace has no history
+ * @param mayReset whether the signed-in user may reset the namespace's bootstrap state
+ * @param now the time of rendering
  */
 public record NamespaceModel(
         NamespaceDetail detail,
         NodeSelection nodes,
-        List<QuotaUse> quotas,
+        List<QuotaReport> quotas,
         EventPage changes,
         FleetMap map,
         Optional<HourCharts> hour,
-        boolean mayAct,
+        boolean mayReset,
         GatewayView gateway,
         Instant now) {
 
@@ -44,53 +46,62 @@ public record NamespaceModel(
         return summary().nodes();
     }
 
-    /** Returns the picture of a small namespace; empty: it is a large one. */
-    public Optional<RingPicture> ring() {
-        return RingPicture.fits(detail.nodes())
-                ? Optional.of(RingPicture.of(detail.nodes(), Places.of(detail.nodes())))
+    /** Returns a diagram that draws the nodes in a circle, or empty if there are too many nodes to fit. */
+    public Optional<RingDiagram> ring() {
+        return RingDiagram.fits(detail.nodes())
+                ? Optional.of(RingDiagram.of(detail.nodes(), RingPositions.of(detail.nodes())))
                 : Optional.empty();
     }
 
-    /** Returns the nodes that do not agree with the registry on the leader. */
+    /** Returns the nodes whose latest report disagrees with the leader or term that the gateway has recorded. */
     public DifferingClaims differingClaims() {
         return DifferingClaims.of(detail.nodes());
     }
 
-    /** Returns how many heartbeats are overdue; each has half an interval's grace, to avoid flicker. */
-    public long missed(NodeView node) {
+    /**
+     * Returns the number of heartbeats that the node has missed since its last one. A heartbeat counts as missed only
+     * when it is half an interval late, so that small delays do not make the count flicker.
+     */
+    public long missedHeartbeats(NodeView node) {
         long interval = detail.heartbeatInterval().toMillis();
-        long overdue = node.silence().toMillis() - interval / 2;
+        long overdue = node.heartbeatAge().toMillis() - interval / 2;
         return interval <= 0 || overdue < 0 || node.state() == NodeState.FAILED ? 0 : overdue / interval;
     }
 
-    /** Returns the metadata ordered by key, so that rows keep their order. */
+    /** Returns a node's metadata sorted by key, so that the order does not change between refreshes. */
     public List<Map.Entry<String, String>> metadata(NodeView node) {
         return node.metadata().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .toList();
     }
 
-    /** Describes the founding in words. */
-    public String founding() {
+    public long nearlyFullQuotas() {
+        return quotas.stream().filter(QuotaReport::isNearlyFull).count();
+    }
+
+    /** Returns the label of the bootstrap phase. */
+    public String bootstrapLabel() {
         return switch (summary().bootstrap()) {
-            case OPEN -> "the next node that registers founds the cluster";
-            case GRANTED -> "one node was told to found the cluster";
-            case CONFIRMED -> "the cluster is founded, for good";
+            case OPEN -> "not bootstrapped";
+            case GRANTED -> "bootstrap in progress";
+            case CONFIRMED -> "bootstrapped";
         };
     }
 
-    /** Returns where the nodes of this view are as JSON, all pages of them. */
-    public String json() {
+    /** Returns the API path that lists all nodes matching the current filter, without pagination. */
+    public String jsonPath() {
         return "/api/v1/namespaces/" + summary().name() + "/nodes"
-                + nodes.query().at(1).address();
+                + nodes.query().onPage(1).queryString();
     }
 
-    public String csv() {
+    public String csvPath() {
         return "/api/v1/namespaces/" + summary().name() + "/nodes.csv"
-                + nodes.query().at(1).address();
+                + nodes.query().onPage(1).queryString();
     }
 
-    public String command() {
-        return ShellCommand.of("nodes", gateway.address(), summary().name());
+    ApiEquivalent api() {
+        return new ApiEquivalent(
+                jsonPath(),
+                ShellCommand.of("nodes", gateway.address(), summary().name()));
     }
 }

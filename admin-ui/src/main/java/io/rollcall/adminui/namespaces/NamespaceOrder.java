@@ -6,14 +6,18 @@ import static java.util.Comparator.nullsLast;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import java.util.Comparator;
 
-/** The orders in which namespaces are shown; equal ones by name. */
-@SuppressWarnings("ImmutableEnumChecker") // comparators of names and numbers have no state
+/** The sort orders of the namespace list. Ties are broken by name. */
+@SuppressWarnings("ImmutableEnumChecker") // The comparators are stateless.
 public enum NamespaceOrder {
-    /** Those with a problem first, then those with a warning; among them the larger first. */
-    NEED(Comparator.comparing((NamespaceSummary one) -> one.worst().orElse(null), nullsLast(naturalOrder()))
-            .thenComparing(one -> one.worst().isPresent() ? -one.nodes() : 0)),
+    /**
+     * Sorts namespaces by their worst issue: those with a "problem" first, then those with a "warning", then those
+     * without issues. Namespaces whose worst issue has the same severity are sorted by node count, descending.
+     */
+    SEVERITY(Comparator.comparing(
+                    (NamespaceSummary namespace) -> namespace.worstSeverity().orElse(null), nullsLast(naturalOrder()))
+            .thenComparing(namespace -> namespace.worstSeverity().isPresent() ? -namespace.nodes() : 0)),
     NAME(Comparator.comparing(NamespaceSummary::name)),
-    /** The largest first. */
+    /** By node count, descending. */
     NODES(Comparator.comparing(NamespaceSummary::nodes).reversed());
 
     private final Comparator<NamespaceSummary> comparator;

@@ -22,11 +22,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * {@code /namespaces/{name}}: leader and term, members by state, what needs attention, a picture, the latest changes,
- * quotas, the last hour, and the nodes that the address asks for.
+ * Serves {@code /namespaces/{name}}, which shows a namespace's leader, node counts, issues, cluster diagram, latest
+ * changes, quotas, charts and filtered node list.
  */
 public final class NamespacePage {
-    private static final int CHANGES = 8;
+    private static final int MAX_CHANGES = 5;
 
     private final Pages pages;
     private final Clock clock;
@@ -40,14 +40,14 @@ public final class NamespacePage {
         routes.get("/namespaces/{name}", ctx -> {
             String name = ctx.pathParam("name");
             NodeQuery query = NodeQuery.of(new Parameters(ctx));
-            pages.live(ctx, () -> view(Viewer.of(ctx), name, query));
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), name, query));
         });
     }
 
     private View view(Viewer viewer, String name, NodeQuery query) {
         ConsoleBackend backend = viewer.backend();
-        NamespaceDetail detail = backend.namespace(name)
-                .orElseThrow(() -> new NotFoundResponse("There is no namespace of this name, or not any more."));
+        NamespaceDetail detail =
+                backend.namespace(name).orElseThrow(() -> new NotFoundResponse("Namespace not found."));
         String events = "/api/v1/namespaces/" + name + "/events";
         OverviewBackend overview = backend.overview();
         GatewayView gateway = backend.gateway();
@@ -56,8 +56,9 @@ public final class NamespacePage {
                 detail,
                 NodeSelection.of(detail.nodes(), query),
                 backend.reports().quotas(name),
-                backend.reports().events(EventQuery.newest(CHANGES).in(name).of(EventKind.CHANGE)),
-                FleetMap.of(RingPicture.fits(detail.nodes()) ? List.of() : List.of(detail.summary()), overview),
+                backend.reports()
+                        .events(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKind(EventKind.CHANGE)),
+                FleetMap.of(RingDiagram.fits(detail.nodes()) ? List.of() : List.of(detail.summary()), overview),
                 overview.history(name)
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
@@ -69,18 +70,19 @@ public final class NamespacePage {
                 "ns:" + name,
                 events,
                 detail.summary().revision(),
+                model.api(),
                 List.of(
                         new Part("namespace-state", "namespace/state.jte", model),
-                        new Part("namespace-picture", "namespace/picture.jte", model),
-                        // Apart, so that a picture stays as it is while the list beside it grows older.
-                        new Part("namespace-cells", "fleet/cells.jte", model.map()),
-                        new Part("namespace-side", "namespace/side.jte", model),
                         new Part("namespace-hour", "namespace/hour.jte", model),
                         new Part("namespace-nodes", "namespace/nodes.jte", model),
+                        new Part("namespace-picture", "namespace/picture.jte", model),
+                        // The node grid's data is a separate part of the page, so that a refresh can update the data
+                        // without replacing the canvas element on which the grid is drawn.
+                        new Part("namespace-cells", "fleet/cells.jte", model.map()),
+                        new Part("namespace-side", "namespace/side.jte", model),
                         new Part(
-                                "namespace-mesh",
-                                "namespace/mesh.jte",
-                                backend.reports().mesh(name)),
-                        new Part("namespace-foot", "namespace/foot.jte", model)));
+                                "namespace-xds",
+                                "namespace/xds.jte",
+                                backend.reports().xds(name))));
     }
 }

@@ -9,27 +9,30 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * Which namespaces are shown, and in which order, as an address says it: {@code ?q=raft&show=attention&sort=name&page=2}.
+ * The filter, sort order and page of the namespace list, as given in a query string such as
+ * {@code ?q=raft&show=attention&sort=name&page=2}.
  *
- * @param text part of the name, in lower case; empty: any
- * @param page from 1
+ * @param text a lower-case substring of the name, or empty to match all
+ * @param page the page number, starting at 1
  */
 public record NamespaceQuery(String text, Show show, NamespaceOrder order, int page) {
-    /** A choice of namespaces by their state. */
-    @SuppressWarnings("ImmutableEnumChecker") // nor have these predicates
+    /** A filter on the state of a namespace. */
+    @SuppressWarnings("ImmutableEnumChecker") // The predicates are stateless.
     public enum Show {
-        ALL("All", one -> true),
-        ATTENTION("Need attention", one -> !one.attention().isEmpty()),
-        /** With nodes and without a leader; a gossip ring never has one. */
-        LEADERLESS("Without a leader", one -> one.nodes() > 0 && one.leader().isEmpty()),
-        EMPTY("Without nodes", one -> one.nodes() == 0);
+        ALL("All", namespace -> true),
+        ATTENTION("Needs attention", namespace -> !namespace.issues().isEmpty()),
+        /** Namespaces that have nodes but no leader. This is normal for a gossip cluster. */
+        LEADERLESS(
+                "No leader",
+                namespace -> namespace.nodes() > 0 && namespace.leader().isEmpty()),
+        EMPTY("No nodes", namespace -> namespace.nodes() == 0);
 
         private final String label;
-        private final Predicate<NamespaceSummary> holds;
+        private final Predicate<NamespaceSummary> predicate;
 
-        Show(String label, Predicate<NamespaceSummary> holds) {
+        Show(String label, Predicate<NamespaceSummary> predicate) {
             this.label = label;
-            this.holds = holds;
+            this.predicate = predicate;
         }
 
         public String label() {
@@ -38,21 +41,23 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
     }
 
     /**
-     * @param usual the order if the address names none
-     * @throws BadRequestResponse if a parameter cannot be read; the message names it
+     * Parses the query parameters.
+     *
+     * @param defaultOrder the order to use if the request specifies none
+     * @throws BadRequestResponse if a parameter is invalid; the message names the parameter
      */
-    public static NamespaceQuery of(Parameters asked, NamespaceOrder usual) {
+    public static NamespaceQuery of(Parameters parameters, NamespaceOrder defaultOrder) {
         return new NamespaceQuery(
-                asked.text("q").toLowerCase(Locale.ROOT),
-                asked.word("show", Show.class).orElse(Show.ALL),
-                asked.word("sort", NamespaceOrder.class).orElse(usual),
-                asked.number("page", 1, 1, Integer.MAX_VALUE));
+                parameters.text("q").toLowerCase(Locale.ROOT),
+                parameters.enumValue("show", Show.class).orElse(Show.ALL),
+                parameters.enumValue("sort", NamespaceOrder.class).orElse(defaultOrder),
+                parameters.number("page", 1, 1, Integer.MAX_VALUE));
     }
 
-    /** Returns the namespaces of all pages. */
+    /** Returns all matching namespaces in order, without pagination. */
     public List<NamespaceSummary> select(List<NamespaceSummary> all) {
         return all.stream()
-                .filter(one -> one.name().contains(text) && show.holds.test(one))
+                .filter(namespace -> namespace.name().contains(text) && show.predicate.test(namespace))
                 .sorted(order.comparator())
                 .toList();
     }
@@ -69,11 +74,11 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
         return new NamespaceQuery(text, show, order, other);
     }
 
-    /** Returns this as the query part of an address, with its question mark. */
-    public String address() {
+    /** Returns the query string, including the leading question mark. */
+    public String queryString() {
         return new QueryString()
-                .with("sort", Parameters.word(order))
-                .with("show", show == Show.ALL ? "" : Parameters.word(show))
+                .with("sort", Parameters.enumValue(order))
+                .with("show", show == Show.ALL ? "" : Parameters.enumValue(show))
                 .with("q", text)
                 .with("page", page == 1 ? "" : Integer.toString(page))
                 .toString();

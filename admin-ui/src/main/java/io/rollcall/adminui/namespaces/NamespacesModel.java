@@ -1,44 +1,42 @@
 package io.rollcall.adminui.namespaces;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import java.util.List;
 
 /**
- * The content of the list of namespaces.
+ * The model of the namespace list.
  *
- * @param query with a page that exists
- * @param all the number of namespaces
- * @param found how many of them the query selects
- * @param rows those of the page
+ * @param query the query, with its page number clamped to the last page
+ * @param total the total number of namespaces
+ * @param found the number of matching namespaces
+ * @param rows the namespaces on the current page
  */
-public record NamespacesModel(
-        NamespaceQuery query, int all, int found, List<NamespaceSummary> rows, GatewayView gateway) {
-    static final int ROWS = 50;
+public record NamespacesModel(NamespaceQuery query, int total, int found, List<NamespaceSummary> rows) {
+    static final int PAGE_SIZE = 50;
 
-    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, GatewayView gateway) {
+    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces) {
         List<NamespaceSummary> selected = query.select(namespaces);
         int page = Math.min(query.page(), pages(selected.size()));
         List<NamespaceSummary> rows =
-                selected.stream().skip((page - 1L) * ROWS).limit(ROWS).toList();
-        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows, gateway);
+                selected.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).toList();
+        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows);
     }
 
     private static int pages(int rows) {
-        return Math.max(1, (rows + ROWS - 1) / ROWS);
+        return Math.max(1, (rows + PAGE_SIZE - 1) / PAGE_SIZE);
     }
 
     public int pages() {
         return pages(found);
     }
 
-    /** Returns the number of the first row, from 1. */
+    /** Returns the 1-based position of this page's first row within the whole list. */
     public int first() {
-        return (query.page() - 1) * ROWS + 1;
+        return (query.page() - 1) * PAGE_SIZE + 1;
     }
 
-    /** Returns {@code aria-sort} for the column of an order. */
-    public String sorted(NamespaceOrder order) {
+    /** Returns the {@code aria-sort} value for the header of the column that sorts by {@code order}. */
+    public String ariaSort(NamespaceOrder order) {
         if (query.order() != order) {
             return "none";
         }

@@ -3,6 +3,7 @@ package io.rollcall.adminui.namespaces;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.Part;
@@ -10,7 +11,7 @@ import io.rollcall.adminui.page.View;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
-/** {@code /namespaces}: all namespaces, filtered, sorted and in pages, as the address says. */
+/** Serves {@code /namespaces}, the namespace list, filtered, sorted and paginated by query parameters. */
 public final class NamespacesPage {
 
     private final Pages pages;
@@ -21,21 +22,24 @@ public final class NamespacesPage {
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces", ctx -> {
-            NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NEED);
-            pages.live(ctx, () -> view(Viewer.of(ctx).backend(), query));
+            NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.SEVERITY);
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend(), query));
         });
     }
 
     private static View view(ConsoleBackend backend, NamespaceQuery query) {
         List<NamespaceSummary> all = backend.namespaces();
-        NamespacesModel model = NamespacesModel.of(query, all, backend.gateway());
+        NamespacesModel model = NamespacesModel.of(query, all);
         return new View(
                 "Namespaces",
                 "namespaces",
                 "/api/v1/events",
                 View.revision(all),
+                new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString()),
                 List.of(
-                        // The form is a part of its own, which never changes: what is being typed stays.
+                        // The filter form is separate from the list and the form's HTML never changes, so a refresh
+                        // does not
+                        // replace the form or discard what the user has typed.
                         new Part("namespaces-filter", "namespaces/filter.jte", query),
                         new Part("namespaces-list", "namespaces/list.jte", model)));
     }

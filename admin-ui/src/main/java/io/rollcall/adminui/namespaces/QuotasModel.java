@@ -1,16 +1,15 @@
 package io.rollcall.adminui.namespaces;
 
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
-import io.rollcall.adminui.ConsoleReports.QuotaUse;
+import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import java.util.List;
 
 /**
- * The content of the page with a namespace's quotas.
+ * The model of a namespace's quotas page.
  *
- * @param mayChange whether the viewer may change them
+ * @param mayChange whether the signed-in user may change quotas
  */
-public record QuotasModel(String namespace, List<QuotaUse> quotas, boolean mayChange, GatewayView gateway) {
-    public String path(QuotaUse quota) {
+public record QuotasModel(String namespace, List<QuotaReport> quotas, boolean mayChange) {
+    public String path(QuotaReport quota) {
         return "/namespaces/" + namespace + "/quotas/" + quota.setting();
     }
 }

@@ -3,11 +3,12 @@ package io.rollcall.adminui.namespaces;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
 import io.rollcall.adminui.viewer.Viewer;
 
-/** {@code /namespaces/{name}/quotas}: all quotas of a namespace, and which of them an administrator has changed. */
+/** Serves {@code /namespaces/{name}/quotas}, which lists a namespace's quotas and any overrides. */
 public final class QuotasPage {
     private final Pages pages;
 
@@ -18,14 +19,14 @@ public final class QuotasPage {
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}/quotas", ctx -> {
             String name = ctx.pathParam("name");
-            pages.live(ctx, () -> view(Viewer.of(ctx), name));
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), name));
         });
     }
 
     private static View view(Viewer viewer, String name) {
         ConsoleBackend backend = viewer.backend();
         long revision = backend.namespace(name)
-                .orElseThrow(() -> new NotFoundResponse("There is no namespace of this name, or not any more."))
+                .orElseThrow(() -> new NotFoundResponse("Namespace not found."))
                 .summary()
                 .revision();
         return new View(
@@ -33,8 +34,9 @@ public final class QuotasPage {
                 "ns:" + name,
                 "/api/v1/namespaces/" + name + "/events",
                 revision,
+                new ApiEquivalent("/api/v1/namespaces/" + name + "/quotas"),
                 "namespace/quotas.jte",
                 new QuotasModel(
-                        name, backend.reports().quotas(name), viewer.access().changesQuotas(), backend.gateway()));
+                        name, backend.reports().quotas(name), viewer.access().canChangeQuotas()));
     }
 }

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code /search?q=…} leads to what the text names: {@code alpha} to that namespace, {@code alpha/17} to that node, and
- * anything else to the namespaces with this text in their name.
+ * Serves {@code /search?q=…} by redirecting: {@code alpha} goes to that namespace, {@code alpha/17} to that node, and
+ * any other text to the namespace list filtered by the text.
  */
 public final class SearchPage {
     private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*([0-9]{1,10})");
@@ -43,12 +43,13 @@ public final class SearchPage {
         Matcher node = NODE.matcher(text);
         if (node.matches() && isNamespace(backend, node.group(1))) {
             String namespace = "/namespaces/" + node.group(1);
-            return navigation.serves(NODE_PAGE) ? namespace + "/nodes/" + node.group(2) : namespace;
+            return navigation.hasRoute(NODE_PAGE) ? namespace + "/nodes/" + node.group(2) : namespace;
         }
         return "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private static boolean isNamespace(ConsoleBackend backend, String name) {
-        return backend.namespaces().stream().anyMatch(one -> one.name().equals(name));
+        return backend.namespaces().stream()
+                .anyMatch(namespace -> namespace.name().equals(name));
     }
 }

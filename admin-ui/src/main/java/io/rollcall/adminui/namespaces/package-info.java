@@ -1,4 +1,4 @@
-/** The page of one namespace: leader, lease settings, nodes. */
+/** The namespace list, the search, and the pages of a single namespace. */
 @NullMarked
 package io.rollcall.adminui.namespaces;
 

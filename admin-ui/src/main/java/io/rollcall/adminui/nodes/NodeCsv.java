@@ -10,14 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Nodes as comma-separated values (RFC 4180), capabilities and metadata as JSON.
+ * Exports nodes as CSV (RFC 4180), with capabilities and metadata encoded as JSON.
  *
- * <p>Spreadsheets run cells that begin like a formula, and nodes choose their own texts: such a cell gets an apostrophe
- * first, which spreadsheets take as "this is text".
+ * <p>Spreadsheets evaluate a cell as a formula if it starts with a character such as "=", and nodes can choose the
+ * values that are exported. To prevent CSV injection, such cells are prefixed with an apostrophe, which marks them as
+ * text.
  */
 public final class NodeCsv {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String BEGINS_A_FORMULA = "=+-@\t\r";
+    private static final String FORMULA_PREFIXES = "=+-@\t\r";
 
     private NodeCsv() {}
 
@@ -26,7 +27,7 @@ public final class NodeCsv {
                 "node_id",
                 "status",
                 "leader",
-                "founder",
+                "bootstrap_node",
                 "ip_address",
                 "port",
                 "capabilities",
@@ -40,9 +41,9 @@ public final class NodeCsv {
     private static String line(NodeView node) {
         return line(Stream.of(
                 Integer.toString(node.id()),
-                Parameters.word(node.state()),
+                Parameters.enumValue(node.state()),
                 Boolean.toString(node.leader()),
-                Boolean.toString(node.founder()),
+                Boolean.toString(node.bootstrapNode()),
                 node.host(),
                 Integer.toString(node.port()),
                 json(node.capabilities()),
@@ -57,8 +58,8 @@ public final class NodeCsv {
     }
 
     private static String cell(String text) {
-        String safe = !text.isEmpty() && BEGINS_A_FORMULA.indexOf(text.charAt(0)) >= 0 ? "'" + text : text;
-        return safe.chars().anyMatch(one -> one == ',' || one == '"' || one == '\n' || one == '\r')
+        String safe = !text.isEmpty() && FORMULA_PREFIXES.indexOf(text.charAt(0)) >= 0 ? "'" + text : text;
+        return safe.chars().anyMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r')
                 ? '"' + safe.replace("\"", "\"\"") + '"'
                 : safe;
     }
@@ -67,7 +68,7 @@ public final class NodeCsv {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("texts can be written", e);
+            throw new IllegalStateException("cannot serialize strings as JSON", e);
         }
     }
 }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The nodes to show.
+ * A filter for node lists. A criterion that is empty matches all nodes.
  *
- * @param state empty: any
- * @param capability the whole word; empty: any
- * @param text the beginning of the id, or a part of address, capabilities or metadata ({@code zone=north}), in either
- *     case; empty: any
+ * @param state the state to match
+ * @param capability a capability that must match exactly
+ * @param text the search text. A node matches if its id starts with this text, or if the text occurs (ignoring case) in
+ *     the node's address, a capability, or a metadata entry such as {@code zone=north}.
  */
 public record NodeFilter(Optional<NodeState> state, String capability, String text) {
     public static final NodeFilter ALL = new NodeFilter(Optional.empty(), "", "");
@@ -35,16 +35,16 @@ public record NodeFilter(Optional<NodeState> state, String capability, String te
 
     private boolean hasText(NodeView node) {
         return Integer.toString(node.id()).startsWith(text)
-                || isIn(HostPort.text(node.host(), node.port()))
-                || node.capabilities().stream().anyMatch(this::isIn)
-                || node.metadata().entrySet().stream().anyMatch(this::isIn);
+                || containsText(HostPort.text(node.host(), node.port()))
+                || node.capabilities().stream().anyMatch(this::containsText)
+                || node.metadata().entrySet().stream().anyMatch(this::containsText);
     }
 
-    private boolean isIn(Map.Entry<String, String> entry) {
-        return isIn(entry.getKey() + "=" + entry.getValue());
+    private boolean containsText(Map.Entry<String, String> entry) {
+        return containsText(entry.getKey() + "=" + entry.getValue());
     }
 
-    private boolean isIn(String value) {
+    private boolean containsText(String value) {
         return value.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT));
     }
 }

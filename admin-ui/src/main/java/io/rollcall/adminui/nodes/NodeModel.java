@@ -7,6 +7,7 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.CertificateLinks;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.ShellCommand;
@@ -19,15 +20,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The content of a node's page.
+ * The model of a node's page.
  *
- * @param report empty: the registry does not have it, but it was heard of
- * @param refusal the last one
- * @param events about it, the newest first
- * @param mayAct whether the viewer may remove it
- * @param blocks of its certificates, the latest first
- * @param access of the viewer
- * @param now when it was created
+ * @param report the node's details, or empty if the node appears in events but is not in the registry
+ * @param refusal the most recent event in which the gateway refused the node
+ * @param events the node's events, newest first
+ * @param mayRemove whether the signed-in user may remove the node
+ * @param blocks the node's blocked certificates, most recently blocked first
+ * @param access the signed-in user's roles
+ * @param now the time of rendering
  */
 public record NodeModel(
         String namespace,
@@ -36,14 +37,14 @@ public record NodeModel(
         Optional<NodeReport> report,
         Optional<GatewayEvent> refusal,
         List<GatewayEvent> events,
-        boolean mayAct,
+        boolean mayRemove,
         List<CertificateBlock> blocks,
         Access access,
         GatewayView gateway,
         Instant now) {
 
-    /** Returns the address of the page that blocks a certificate of this node. */
-    public String blocking(CertificateView certificate) {
+    /** Returns the URL of the page on which an administrator can block one of this node's certificates. */
+    public String blockUrl(CertificateView certificate) {
         return CertificateLinks.block(member(namespace, id), certificate.serial());
     }
 
@@ -51,36 +52,37 @@ public record NodeModel(
         return access.allows(Role.ADMINISTRATOR, namespace);
     }
 
-    /** Returns a node's name as in the events: {@code alpha/node/7}. */
+    /** Returns a node's name as it appears in events, such as {@code alpha/node/7}. */
     static String member(String namespace, int id) {
         return namespace + "/node/" + id;
     }
 
-    /** Returns why the node is in its state, and what follows, in one or two sentences. */
-    public String reason() {
+    /** Returns a short explanation of the node's state and of what happens next. */
+    public String stateExplanation() {
         if (report.isEmpty()) {
-            return "The registry does not have this node: it never registered, or was removed or forgotten.";
+            return "This node is not registered. It never registered, or it has been removed.";
         }
-        NodeReport known = report.get();
-        NodeView node = known.node();
-        String silence = Formats.age(node.silence());
-        String timeout = Formats.duration(known.nodeTimeout());
-        if (!node.isHeardSince(gateway.startedAt())) {
-            return "It was not heard since the gateway started, " + Formats.duration(since(gateway.startedAt()))
-                    + " ago"
+        NodeReport details = report.get();
+        NodeView node = details.node();
+        String heartbeatAge = Formats.age(node.heartbeatAge());
+        String timeout = Formats.duration(details.nodeTimeout());
+        if (!node.hasHeartbeatSince(gateway.startedAt())) {
+            return "No heartbeat since the gateway started " + Formats.ago(gateway.startedAt(), now)
                     + (node.state() == NodeState.FAILED
-                            ? ", and had failed before."
-                            : ". Its lease counts from then: it ends after " + timeout + ".");
+                            ? ". The node had already failed when the gateway started."
+                            : ". The node's lease will expire if no heartbeat arrives within " + timeout
+                                    + " of gateway startup.");
         }
         return switch (node.state()) {
             case ACTIVE ->
-                "Its last heartbeat came " + silence + " ago; its lease ends after " + timeout + " of silence.";
+                "Last heartbeat " + heartbeatAge + " ago. The lease will expire if the node sends no heartbeat for "
+                        + timeout + ".";
             case SUSPECTED ->
-                "It has been silent for " + silence + ". Its lease ends after " + timeout
-                        + "; one heartbeat makes it active again.";
+                "No heartbeat for " + heartbeatAge + ". The node's lease will expire " + timeout
+                        + " after its last heartbeat. If a heartbeat arrives first, the node becomes active again.";
             case FAILED ->
-                "Its lease ended after " + timeout + " without a heartbeat. Other nodes no longer see it, and"
-                        + " it will be forgotten in a while: restart it, or remove it.";
+                "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it."
+                        + " Unless you restart the node, it will be removed automatically.";
         };
     }
 
@@ -88,10 +90,10 @@ public record NodeModel(
         return HeartbeatStrip.of(report.orElseThrow(), now);
     }
 
-    /** Returns when the lease ends without another heartbeat, or ended. */
-    public Instant leaseEnd() {
-        NodeReport known = report.orElseThrow();
-        return now.minus(known.node().silence()).plus(known.nodeTimeout());
+    /** Returns the time at which the lease expired, or will expire without another heartbeat. */
+    public Instant leaseExpiry() {
+        NodeReport details = report.orElseThrow();
+        return now.minus(details.node().heartbeatAge()).plus(details.nodeTimeout());
     }
 
     /** Returns the metadata ordered by key. */
@@ -99,20 +101,17 @@ public record NodeModel(
         return new TreeMap<>(report.orElseThrow().node().metadata());
     }
 
-    public Duration since(Instant time) {
-        return Duration.between(time, now);
-    }
-
     public Duration until(Instant time) {
         return Duration.between(now, time);
     }
 
-    public String json() {
-        return "/api/v1/namespaces/" + namespace + "/nodes/" + id;
-    }
-
-    /** Returns the command that says why the node does not get in, run with its own credentials. */
-    public String command() {
-        return ShellCommand.ofNode("doctor", gateway.address(), namespace, id);
+    /**
+     * Returns the API path that serves this node's details, and a {@code rollcall doctor} command that tests the
+     * connection with the node's credentials.
+     */
+    ApiEquivalent api() {
+        return new ApiEquivalent(
+                "/api/v1/namespaces/" + namespace + "/nodes/" + id,
+                ShellCommand.ofNode("doctor", gateway.address(), namespace, id));
     }
 }

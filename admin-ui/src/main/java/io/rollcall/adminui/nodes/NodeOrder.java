@@ -4,15 +4,15 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import java.util.Comparator;
 
 /**
- * A column by which nodes are ordered; equal ones are ordered by id. The word in an address is the name in lower case.
+ * The columns by which nodes can be sorted. Ties are broken by id. URLs use the constant's name in lower case.
  */
 public enum NodeOrder {
     NODE,
-    /** Active, suspected, failed. */
+    /** Active nodes first, then suspected nodes, then failed nodes. */
     STATE,
     ADDRESS,
-    /** The shortest silence first. */
-    BEAT,
+    /** The most recent heartbeat first. */
+    HEARTBEAT,
     /** The oldest registration first. */
     JOINED;
 
@@ -21,7 +21,7 @@ public enum NodeOrder {
             case NODE -> Comparator.comparingInt(NodeView::id);
             case STATE -> Comparator.comparing(NodeView::state);
             case ADDRESS -> Comparator.comparing(NodeView::host).thenComparingInt(NodeView::port);
-            case BEAT -> Comparator.comparing(NodeView::silence);
+            case HEARTBEAT -> Comparator.comparing(NodeView::heartbeatAge);
             case JOINED -> Comparator.comparing(NodeView::joinedAt);
         };
     }

@@ -16,9 +16,12 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code /namespaces/{name}/nodes/{id}}: all that is known of one node, also after it has failed or was refused. */
+/**
+ * Serves {@code /namespaces/{name}/nodes/{id}}, which shows a node's details. The page also exists for a failed node,
+ * and for a node whose registration was refused.
+ */
 public final class NodePage {
-    private static final int EVENTS = 12;
+    private static final int MAX_EVENTS = 12;
 
     private final Pages pages;
     private final Clock clock;
@@ -32,11 +35,11 @@ public final class NodePage {
         routes.get("/namespaces/{name}/nodes/{id}", ctx -> {
             String namespace = ctx.pathParam("name");
             int id = id(ctx);
-            pages.live(ctx, () -> view(Viewer.of(ctx), namespace, id));
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), namespace, id));
         });
     }
 
-    /** Returns the id in the path of a request for a node. */
+    /** Returns the node id from the request path. */
     public static int id(Context ctx) {
         try {
             return Integer.parseInt(ctx.pathParam("id"));
@@ -46,13 +49,14 @@ public final class NodePage {
     }
 
     public static NotFoundResponse noSuchNode() {
-        return new NotFoundResponse("There is no node of this number in this namespace, or not any more.");
+        return new NotFoundResponse("Node not found in this namespace.");
     }
 
     private View view(Viewer viewer, String namespace, int id) {
         ConsoleBackend backend = viewer.backend();
-        EventQuery about = EventQuery.newest(EVENTS).in(namespace).about(id);
-        List<GatewayEvent> events = backend.reports().events(about).events();
+        EventQuery nodeEvents =
+                EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
+        List<GatewayEvent> events = backend.reports().events(nodeEvents).events();
         Optional<NodeReport> report = backend.reports().node(namespace, id);
         if (report.isEmpty() && events.isEmpty()) {
             throw noSuchNode();
@@ -62,7 +66,7 @@ public final class NodePage {
                 id,
                 report.map(NodeReport::namespaceRevision).orElse(0L),
                 report,
-                backend.reports().events(about.of(EventKind.REFUSAL)).events().stream()
+                backend.reports().events(nodeEvents.ofKind(EventKind.REFUSAL)).events().stream()
                         .findFirst(),
                 events,
                 viewer.access().allows(Role.OPERATOR, namespace),
@@ -77,6 +81,7 @@ public final class NodePage {
                 "ns:" + namespace,
                 "/api/v1/namespaces/" + namespace + "/events",
                 model.revision(),
+                model.api(),
                 "node.jte",
                 model);
     }

@@ -7,57 +7,65 @@ import io.rollcall.adminui.page.QueryString;
 import java.util.Optional;
 
 /**
- * A filter, an order and a page, as they stand in an address.
+ * The filter, sort order and page of a node list, as given in a query string.
  *
  * <pre>
- *   ?state=failed&amp;capability=gpu&amp;text=zone%3Dnorth&amp;order=beat&amp;descending=true&amp;page=2&amp;size=50
+ *   ?state=failed&amp;capability=gpu&amp;text=zone%3Dnorth&amp;order=heartbeat&amp;descending=true&amp;page=2&amp;size=50
  * </pre>
  *
- * @param page from 1
- * @param size rows a page, 1 to {@value #LARGEST}
+ * @param page the page number, starting at 1
+ * @param size the number of rows per page, 1 to {@value #MAX_PAGE_SIZE}
  */
 public record NodeQuery(NodeFilter filter, NodeOrder order, boolean descending, int page, int size) {
-    static final int SIZE = 100;
-    static final int LARGEST = 1_000;
+    static final int DEFAULT_PAGE_SIZE = 100;
+    static final int MAX_PAGE_SIZE = 1_000;
 
-    /** Returns the first page of all nodes, ordered by id. */
+    /** Returns the default query: no filter, ordered by id, first page. */
     public static NodeQuery all() {
-        return new NodeQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, SIZE);
+        return new NodeQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, DEFAULT_PAGE_SIZE);
     }
 
-    /** @throws BadRequestResponse if a parameter cannot be read; the message names it */
-    public static NodeQuery of(Parameters asked) {
+    /** @throws BadRequestResponse if a parameter is invalid; the message names the parameter */
+    public static NodeQuery of(Parameters parameters) {
         return new NodeQuery(
-                new NodeFilter(asked.word("state", NodeState.class), asked.text("capability"), asked.text("text")),
-                asked.word("order", NodeOrder.class).orElse(NodeOrder.NODE),
-                asked.flag("descending"),
-                asked.number("page", 1, 1, Integer.MAX_VALUE),
-                asked.number("size", SIZE, 1, LARGEST));
+                new NodeFilter(
+                        parameters.enumValue("state", NodeState.class),
+                        parameters.text("capability"),
+                        parameters.text("text")),
+                parameters.enumValue("order", NodeOrder.class).orElse(NodeOrder.NODE),
+                parameters.flag("descending"),
+                parameters.number("page", 1, 1, Integer.MAX_VALUE),
+                parameters.number("size", DEFAULT_PAGE_SIZE, 1, MAX_PAGE_SIZE));
     }
 
-    public NodeQuery at(int otherPage) {
+    public NodeQuery onPage(int otherPage) {
         return new NodeQuery(filter, order, descending, otherPage, size);
     }
 
-    /** Returns this query ordered by a column; by the column that it has already: the other way round. */
-    public NodeQuery by(NodeOrder column) {
+    /**
+     * Returns this query sorted by the given column. If the query is already sorted by that column, the direction is
+     * reversed.
+     */
+    public NodeQuery sortedBy(NodeOrder column) {
         return new NodeQuery(filter, column, column == order && !descending, 1, size);
     }
 
-    public NodeQuery only(Optional<NodeState> state) {
+    public NodeQuery withState(Optional<NodeState> state) {
         return new NodeQuery(new NodeFilter(state, filter.capability(), filter.text()), order, descending, 1, size);
     }
 
-    /** Returns the query part of its address, with the question mark; empty if nothing differs from {@link #all}. */
-    public String address() {
+    /**
+     * Returns the query string with its leading question mark, or an empty string if this query equals {@link #all}.
+     */
+    public String queryString() {
         return new QueryString()
-                .with("state", filter.state().map(Parameters::word).orElse(""))
+                .with("state", filter.state().map(Parameters::enumValue).orElse(""))
                 .with("capability", filter.capability())
                 .with("text", filter.text())
-                .with("order", order == NodeOrder.NODE ? "" : Parameters.word(order))
+                .with("order", order == NodeOrder.NODE ? "" : Parameters.enumValue(order))
                 .with("descending", descending ? "true" : "")
                 .with("page", page == 1 ? "" : Integer.toString(page))
-                .with("size", size == SIZE ? "" : Integer.toString(size))
+                .with("size", size == DEFAULT_PAGE_SIZE ? "" : Integer.toString(size))
                 .toString();
     }
 }

@@ -4,27 +4,27 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import java.util.List;
 
 /**
- * The nodes of a namespace that a query finds.
+ * The nodes of a namespace that match a query.
  *
- * @param query with the page that there is: the last one in place of any after it
- * @param found on all pages, in the query's order
- * @param all how many nodes the namespace has
+ * @param query the query, with its page number clamped to the last page
+ * @param found all matching nodes before pagination, in the query's order
+ * @param total the total number of nodes in the namespace
  */
-public record NodeSelection(NodeQuery query, List<NodeView> found, int all) {
+public record NodeSelection(NodeQuery query, List<NodeView> found, int total) {
 
     public static NodeSelection of(List<NodeView> nodes, NodeQuery query) {
-        // They come ordered by id, and mostly all of them are wanted so.
-        boolean asTheyAre = query.order() == NodeOrder.NODE && !query.descending();
+        // The input is already ordered by id, so the default order needs no sorting.
+        boolean isAlreadySorted = query.order() == NodeOrder.NODE && !query.descending();
         List<NodeView> found = query.filter().isAll()
                 ? nodes
                 : nodes.stream().filter(query.filter()::matches).toList();
-        List<NodeView> ordered = asTheyAre
+        List<NodeView> ordered = isAlreadySorted
                 ? found
                 : found.stream()
                         .sorted(query.order().comparator(query.descending()))
                         .toList();
         int pages = pages(ordered.size(), query.size());
-        return new NodeSelection(query.page() > pages ? query.at(pages) : query, ordered, nodes.size());
+        return new NodeSelection(query.page() > pages ? query.onPage(pages) : query, ordered, nodes.size());
     }
 
     private static int pages(int found, int size) {
@@ -35,13 +35,13 @@ public record NodeSelection(NodeQuery query, List<NodeView> found, int all) {
         return pages(found.size(), query.size());
     }
 
-    /** Returns the nodes on the query's page. */
+    /** Returns the matching nodes on the page that the query selects. */
     public List<NodeView> rows() {
-        return found.subList(from(), Math.min(found.size(), from() + query.size()));
+        return found.subList(offset(), Math.min(found.size(), offset() + query.size()));
     }
 
-    /** Returns how many nodes the pages before hold. */
-    public int from() {
+    /** Returns the number of nodes on the preceding pages. */
+    public int offset() {
         return (query.page() - 1) * query.size();
     }
 }

@@ -1,4 +1,4 @@
-/** Finds the nodes of a namespace that a page, a JSON list or an export shows. */
+/** The node page, and the filtering, sorting and export of node lists. */
 @NullMarked
 package io.rollcall.adminui.nodes;
 

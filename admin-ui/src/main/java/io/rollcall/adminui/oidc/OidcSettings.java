@@ -5,23 +5,26 @@ import io.rollcall.tls.ServerTrust;
 import java.net.URI;
 
 /**
- * The issuer and what it is told and believed.
+ * The settings for signing in through an OIDC provider.
  *
- * @param issuer its address, from which it is discovered
- * @param trust in its server's certificate
- * @param clientId the console's name there
- * @param clientSecret empty: the console has none there, and PKCE alone protects it
- * @param groupsClaim the claim of the ID token that lists a user's groups
+ * @param issuer the provider's issuer URL, which is used for discovery
+ * @param trust the CAs that are trusted for the provider's server certificate
+ * @param clientId the console's client ID at the provider
+ * @param clientSecret the client secret, or empty for a public client that relies only on PKCE
+ * @param groupsClaim the ID token claim that lists a user's groups
  */
 public record OidcSettings(
         URI issuer, ServerTrust trust, String clientId, String clientSecret, String groupsClaim, GroupRoles roles) {
 
-    /** Returns a text that changes whenever somebody's access could: sessions that began under another one have ended. */
+    /**
+     * Returns a hash of the settings that determine users' roles. Each OIDC session stores this hash, so changing one
+     * of these settings invalidates all OIDC sessions.
+     */
     public String version() {
         return Secrets.fingerprint(issuer + " " + clientId + " " + groupsClaim + " " + roles);
     }
 
-    /** Keeps the secret out of logs. */
+    /** Omits the client secret, so that it cannot end up in a log. */
     @Override
     public String toString() {
         return "OidcSettings[" + issuer + ", " + clientId + "]";

@@ -5,21 +5,24 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * What a browser must bring back from the issuer. The browser keeps it in a cookie, so an answer that was made in another
- * browser is worth nothing here, and a restart in between does not matter.
+ * The state of an OIDC sign-in that is in progress. The state is kept in a browser cookie instead of on the server. As
+ * a result, only the browser that started the sign-in can complete it, and the sign-in survives a gateway restart.
  *
- * @param state returned by the issuer with the answer (RFC 6749 §10.12)
- * @param nonce returned in the ID token
- * @param verifier proves to the issuer that the code was asked for here (RFC 7636)
- * @param next the page to open afterwards
+ * @param state the value that the provider echoes in its response, to prevent CSRF (RFC 6749 §10.12)
+ * @param nonce the value that the provider echoes in the ID token
+ * @param verifier the PKCE code verifier, which proves that this console requested the code (RFC 7636)
+ * @param next the page to open after sign-in
  */
 public record SignInAttempt(String state, String nonce, String verifier, String next) {
 
     public static SignInAttempt begin(SecureRandom random, String next) {
-        return new SignInAttempt(Secrets.fresh(random), Secrets.fresh(random), Secrets.fresh(random), next);
+        return new SignInAttempt(Secrets.generate(random), Secrets.generate(random), Secrets.generate(random), next);
     }
 
-    /** Returns it as a cookie's value; none of the secrets contains a dot. */
+    /**
+     * Encodes the attempt as a dot-separated cookie value. The state, nonce and verifier are base64url strings, so they
+     * never contain a dot.
+     */
     public String cookie() {
         return state + "." + nonce + "." + verifier + "." + next;
     }
@@ -31,7 +34,7 @@ public record SignInAttempt(String state, String nonce, String verifier, String 
                 : Optional.empty();
     }
 
-    /** Keeps the secrets out of logs. */
+    /** Omits the state, nonce and verifier, so that they cannot end up in a log. */
     @Override
     public String toString() {
         return "SignInAttempt[" + next + "]";

@@ -1,4 +1,4 @@
-/** Sign-in through an OpenID Connect issuer: the only package that sees Nimbus. */
+/** Sign-in through an OpenID Connect (OIDC) provider. This is the only console package that depends on Nimbus. */
 @NullMarked
 package io.rollcall.adminui.oidc;
 

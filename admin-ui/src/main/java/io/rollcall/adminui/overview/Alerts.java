@@ -2,8 +2,8 @@ package io.rollcall.adminui.overview;
 
 import static java.util.Comparator.comparing;
 
-import io.rollcall.adminui.ConsoleBackend.Attention;
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import java.time.Instant;
@@ -13,75 +13,81 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What needs attention: problems before warnings, those of the gateway before those of namespaces, larger namespaces
- * before smaller ones. Issues with the same explanation stand together, above it.
+ * The issues on the overview page, sorted by severity ("problem" before "warning"). Within each severity, gateway-wide
+ * issues come first, followed by the issues that affect the most nodes. Issues with the same consequence and remedy are
+ * grouped, so that the consequence and remedy are shown only once.
  *
- * @param now when it was created
- * @param kinds with the first {@value #MOST} issues
- * @param all the number of issues
+ * @param now the time of rendering
+ * @param groups the first {@value #MAX_ALERTS} issues, in groups
+ * @param total the total number of issues
  */
-public record Alerts(Instant now, List<Kind> kinds, int all) {
-    static final int MOST = 12;
+public record Alerts(Instant now, List<Group> groups, int total) {
+    static final int MAX_ALERTS = 12;
 
-    /** @param namespaces that have this issue, the largest first; none: the gateway itself */
-    public record Alert(Attention attention, List<NamespaceSummary> namespaces) {
+    /** @param namespaces the affected namespaces, largest first; empty for an issue of the gateway itself */
+    public record Alert(Issue issue, List<NamespaceSummary> namespaces) {
         private int nodes() {
             return namespaces.stream().mapToInt(NamespaceSummary::nodes).sum();
         }
 
-        /** Returns an id for its link, so that it keeps the focus when the list is refreshed. */
+        /**
+         * Returns a stable element id for the alert's link, so that the link keeps the keyboard focus when the list is
+         * refreshed.
+         */
         public String id() {
             return "alert-" + namespaces.get(0).name() + "-"
-                    + Integer.toHexString(attention.what().hashCode());
+                    + Integer.toHexString(issue.summary().hashCode());
         }
     }
 
-    /** Issues of one kind, with what the gateway does because of them and what an administrator can do. */
-    public record Kind(Severity severity, String consequence, String remedy, List<Alert> alerts) {}
+    /** A group of issues with the same severity, consequence and remedy. */
+    public record Group(Severity severity, String consequence, String remedy, List<Alert> alerts) {}
 
     private record Explanation(Severity severity, String consequence, String remedy) {}
 
     static Alerts of(GatewayView gateway, List<NamespaceSummary> namespaces, Instant now) {
         List<Alert> alerts = new ArrayList<>();
-        gateway.attention().forEach(issue -> alerts.add(new Alert(issue, List.of())));
-        byIssue(namespaces).forEach((issue, having) -> alerts.add(new Alert(issue, having)));
-        alerts.sort(comparing((Alert alert) -> alert.attention().severity())
+        gateway.issues().forEach(issue -> alerts.add(new Alert(issue, List.of())));
+        byIssue(namespaces).forEach((issue, affected) -> alerts.add(new Alert(issue, affected)));
+        alerts.sort(comparing((Alert alert) -> alert.issue().severity())
                 .thenComparing(alert -> !alert.namespaces().isEmpty())
                 .thenComparing(comparing(Alert::nodes).reversed())
-                .thenComparing(alert -> alert.attention().since()));
-        Map<Explanation, List<Alert>> kinds = new LinkedHashMap<>();
-        alerts.stream().limit(MOST).forEach(alert -> kinds.computeIfAbsent(
+                .thenComparing(alert -> alert.issue().since()));
+        Map<Explanation, List<Alert>> groups = new LinkedHashMap<>();
+        alerts.stream().limit(MAX_ALERTS).forEach(alert -> groups.computeIfAbsent(
                         new Explanation(
-                                alert.attention().severity(),
-                                alert.attention().consequence(),
-                                alert.attention().remedy()),
-                        first -> new ArrayList<>())
+                                alert.issue().severity(),
+                                alert.issue().consequence(),
+                                alert.issue().remedy()),
+                        unused -> new ArrayList<>())
                 .add(alert));
         return new Alerts(
                 now,
-                kinds.entrySet().stream()
-                        .map(kind -> new Kind(
-                                kind.getKey().severity(),
-                                kind.getKey().consequence(),
-                                kind.getKey().remedy(),
-                                kind.getValue()))
+                groups.entrySet().stream()
+                        .map(group -> new Group(
+                                group.getKey().severity(),
+                                group.getKey().consequence(),
+                                group.getKey().remedy(),
+                                group.getValue()))
                         .toList(),
                 alerts.size());
     }
 
-    /** A full disk is one issue, although every namespace has it. */
-    private static Map<Attention, List<NamespaceSummary>> byIssue(List<NamespaceSummary> namespaces) {
-        Map<Attention, List<NamespaceSummary>> byIssue = new LinkedHashMap<>();
+    /**
+     * Groups namespaces by issue. An issue such as a full disk is then listed once, even if it affects many namespaces.
+     */
+    private static Map<Issue, List<NamespaceSummary>> byIssue(List<NamespaceSummary> namespaces) {
+        Map<Issue, List<NamespaceSummary>> byIssue = new LinkedHashMap<>();
         namespaces.stream()
                 .sorted(comparing(NamespaceSummary::nodes).reversed())
-                .forEach(one -> one.attention()
-                        .forEach(issue -> byIssue.computeIfAbsent(issue, first -> new ArrayList<>())
-                                .add(one)));
+                .forEach(namespace -> namespace.issues().forEach(issue -> byIssue.computeIfAbsent(
+                                issue, unused -> new ArrayList<>())
+                        .add(namespace)));
         return byIssue;
     }
 
-    /** Returns how many issues are not shown. */
+    /** Returns the number of issues that are omitted because the page shows at most {@value #MAX_ALERTS}. */
     public int more() {
-        return Math.max(0, all - MOST);
+        return Math.max(0, total - MAX_ALERTS);
     }
 }

@@ -8,6 +8,7 @@ import io.rollcall.adminui.NamespaceHistory;
 import io.rollcall.adminui.OverviewBackend;
 import io.rollcall.adminui.fleet.FleetMap;
 import io.rollcall.adminui.namespaces.NamespaceOrder;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Navigation;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Part;
@@ -20,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** {@code /}: what needs attention, totals, the fleet map and the leaders of the last hour. */
+/**
+ * Serves {@code /}, which shows issues, totals, the fleet map (a grid with one cell per node) and the leaders of the
+ * last hour.
+ */
 public final class OverviewPage {
 
     private final Navigation navigation;
@@ -34,45 +38,54 @@ public final class OverviewPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/", ctx -> pages.live(ctx, () -> view(Viewer.of(ctx).backend())));
+        routes.get("/", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend())));
     }
 
     private View view(ConsoleBackend backend) {
         Instant now = clock.instant();
         GatewayView gateway = backend.gateway();
         List<NamespaceSummary> namespaces = backend.namespaces();
-        OverviewBackend more = backend.overview();
-        Map<String, NamespaceHistory> histories = histories(namespaces, more);
-        boolean isEmpty = namespaces.stream().allMatch(one -> one.nodes() == 0);
-        Totals totals = Totals.of(namespaces, histories.values(), more.gatewayHistory(), more.certificateEnd(), now);
+        OverviewBackend overview = backend.overview();
+        Map<String, NamespaceHistory> histories = histories(namespaces, overview);
+        boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
+        Totals totals =
+                Totals.of(namespaces, histories.values(), overview.gatewayHistory(), overview.certificateExpiry(), now);
         return new View(
                 "Overview",
                 "overview",
                 "/api/v1/events",
                 View.revision(namespaces),
+                new ApiEquivalent("/api/v1/namespaces"),
                 List.of(
                         new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
                         new Part("overview-totals", "overview/totals.jte", totals),
                         new Part(
                                 "overview-next",
                                 "overview/next.jte",
-                                new NextStep(isEmpty, gateway.address(), navigation.serves("/connect"))),
-                        // The map itself never changes: its script draws what the next part says.
+                                new GettingStarted(isEmpty, gateway.address(), navigation.hasRoute("/connect"))),
+                        // A refresh never replaces the container of the node grid. A refresh replaces only the data in
+                        // the
+                        // "overview-cells" element, which fleet.js then draws into the container.
                         new Part("overview-map", "overview/map.jte", !isEmpty),
-                        new Part("overview-cells", "fleet/cells.jte", FleetMap.of(neediestFirst(namespaces), more)),
+                        new Part(
+                                "overview-cells",
+                                "fleet/cells.jte",
+                                FleetMap.of(sortedBySeverity(namespaces), overview)),
                         new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, now)),
-                        new Part("overview-foot", "overview/foot.jte", new Foot(gateway, more.gatewayHistory()))));
+                        new Part(
+                                "overview-foot", "overview/foot.jte", new Footer(gateway, overview.gatewayHistory()))));
     }
 
-    private static List<NamespaceSummary> neediestFirst(List<NamespaceSummary> namespaces) {
-        return namespaces.stream().sorted(NamespaceOrder.NEED.comparator()).toList();
+    private static List<NamespaceSummary> sortedBySeverity(List<NamespaceSummary> namespaces) {
+        return namespaces.stream().sorted(NamespaceOrder.SEVERITY.comparator()).toList();
     }
 
-    private static Map<String, NamespaceHistory> histories(List<NamespaceSummary> namespaces, OverviewBackend more) {
+    private static Map<String, NamespaceHistory> histories(
+            List<NamespaceSummary> namespaces, OverviewBackend overview) {
         Map<String, NamespaceHistory> histories = new TreeMap<>();
-        for (NamespaceSummary one : namespaces) {
-            Optional<NamespaceHistory> history = more.history(one.name());
-            history.ifPresent(found -> histories.put(one.name(), found));
+        for (NamespaceSummary namespace : namespaces) {
+            Optional<NamespaceHistory> history = overview.history(namespace.name());
+            history.ifPresent(found -> histories.put(namespace.name(), found));
         }
         return histories;
     }

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 /**
  * The numbers at the top of the overview.
  *
- * @param problems the namespaces whose worst issue is a problem
- * @param warnings the namespaces whose worst issue is a warning
- * @param unwellThen how many nodes were suspected or had failed, in the last hour
- * @param failedThen how many of them had failed
- * @param heartbeats of all namespaces, in each interval
- * @param certificateLeft how long the gateway's certificate is still good
+ * @param problems the number of namespaces whose worst issue has the severity "problem"
+ * @param warnings the number of namespaces whose worst issue has the severity "warning"
+ * @param unhealthyHistory the number of suspected or failed nodes at each sampling time in the last hour
+ * @param failedHistory the number of failed nodes at each sampling time in the last hour
+ * @param heartbeats the number of heartbeats in each interval, summed over all namespaces
+ * @param certificateExpiresIn the time until the gateway's certificate expires
  */
 public record Totals(
         int namespaces,
@@ -32,17 +32,17 @@ public record Totals(
         int active,
         int suspected,
         int failed,
-        Samples unwellThen,
-        Samples failedThen,
+        Samples unhealthyHistory,
+        Samples failedHistory,
         Samples heartbeats,
         GatewayHistory gateway,
-        Duration certificateLeft) {
+        Duration certificateExpiresIn) {
 
     static Totals of(
             List<NamespaceSummary> namespaces,
             Collection<NamespaceHistory> histories,
             GatewayHistory gateway,
-            Instant certificateEnd,
+            Instant certificateExpiry,
             Instant now) {
         return new Totals(
                 namespaces.size(),
@@ -52,17 +52,17 @@ public record Totals(
                 namespaces.stream().mapToInt(NamespaceSummary::suspected).sum(),
                 namespaces.stream().mapToInt(NamespaceSummary::failed).sum(),
                 Samples.sum(histories.stream()
-                        .flatMap(one -> Stream.of(one.suspected(), one.failed()))
+                        .flatMap(history -> Stream.of(history.suspected(), history.failed()))
                         .toList()),
                 Samples.sum(histories.stream().map(NamespaceHistory::failed).toList()),
                 Samples.sum(histories.stream().map(NamespaceHistory::heartbeats).toList()),
                 gateway,
-                Duration.between(now, certificateEnd));
+                Duration.between(now, certificateExpiry));
     }
 
     private static long count(List<NamespaceSummary> namespaces, Severity worst) {
         return namespaces.stream()
-                .filter(one -> one.worst().equals(Optional.of(worst)))
+                .filter(namespace -> namespace.worstSeverity().equals(Optional.of(worst)))
                 .count();
     }
 
@@ -70,20 +70,26 @@ public record Totals(
         return active + suspected + failed;
     }
 
-    public Sparkline unwellLine() {
-        return Sparkline.of(unwellThen, unwellScale());
+    public Sparkline unhealthyLine() {
+        return Sparkline.of(unhealthyHistory, unhealthyScale());
     }
 
     public Sparkline failedLine() {
-        return Sparkline.of(failedThen, unwellScale());
+        return Sparkline.of(failedHistory, unhealthyScale());
     }
 
-    /** A few nodes of many are no mountain: the lines reach the top with a twentieth of them. */
-    private int unwellScale() {
-        return Math.max(Math.max(1, nodes() / 20), unwellThen.largest());
+    /**
+     * Returns the y axis range for the chart of unhealthy nodes. The range is at least 5% of the node count, so that a
+     * few unhealthy nodes in a large fleet do not look like a major outage.
+     */
+    private int unhealthyScale() {
+        return Math.max(Math.max(1, nodes() / 20), unhealthyHistory.largest());
     }
 
-    /** Returns the heartbeats a second in the newest interval, such as "603" or "5.8"; empty before the first sample. */
+    /**
+     * Returns the heartbeats per second during the latest sampling interval, such as "603" or "5.8", or empty if there
+     * are no samples yet.
+     */
     public Optional<String> heartbeatRate() {
         if (heartbeats.size() == 0) {
             return Optional.empty();
@@ -96,27 +102,30 @@ public record Totals(
         return Sparkline.of(heartbeats);
     }
 
-    /** Returns the newest handling time there is, such as "1.8"; empty: no call was answered in the last hour. */
-    public Optional<String> handlingMillis() {
-        Samples micros = gateway.handlingMicros();
+    /**
+     * Returns the gateway's most recent p99 call latency in milliseconds, such as "1.8", or empty if there were no
+     * calls in the last hour.
+     */
+    public Optional<String> latencyMillis() {
+        Samples micros = gateway.latencyMicros();
         return IntStream.iterate(micros.size() - 1, i -> i >= 0, i -> i - 1)
                 .map(micros::get)
-                .filter(one -> one >= 0)
-                .mapToObj(one -> Formats.decimal(one / 1_000.0))
+                .filter(value -> value >= 0)
+                .mapToObj(value -> Formats.decimal(value / 1_000.0))
                 .findFirst();
     }
 
-    public Sparkline handlingLine() {
-        return Sparkline.of(gateway.handlingMicros());
+    public Sparkline latencyLine() {
+        return Sparkline.of(gateway.latencyMicros());
     }
 
-    /** Returns how far back the lines reach. */
-    public Duration reach() {
-        return gateway.interval().multipliedBy(gateway.handlingMicros().size());
+    /** Returns the period that the sparklines cover. */
+    public Duration window() {
+        return gateway.interval().multipliedBy(gateway.latencyMicros().size());
     }
 
-    /** Returns whether the certificate ends within a fortnight. */
-    public boolean isCertificateEnding() {
-        return certificateLeft.compareTo(Duration.ofDays(14)) < 0;
+    /** Returns whether the gateway's certificate expires within 14 days. */
+    public boolean isCertificateExpiringSoon() {
+        return certificateExpiresIn.compareTo(Duration.ofDays(14)) < 0;
     }
 }

@@ -1,4 +1,4 @@
-/** The first page: all namespaces and what needs attention. */
+/** The console's home page, which summarizes all namespaces and their issues. */
 @NullMarked
 package io.rollcall.adminui.overview;
 

@@ -10,16 +10,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The style sheet, scripts and icon, read once at start and served under a path that changes with their content, so
- * browsers may cache them forever.
+ * Serves the style sheets, scripts and icon. They are loaded once at startup, and their path contains a hash of their
+ * content, so browsers can cache them indefinitely.
  */
 public final class Assets {
 
     private static final String HTMX = "/META-INF/resources/webjars/htmx.org/2.0.10/dist/htmx.min.js";
 
-    private static final String OWN = "/io/rollcall/adminui/assets/";
+    private static final String RESOURCE_DIRECTORY = "/io/rollcall/adminui/assets/";
 
-    /** Linked by every page: the shared one, then one for each page that needs its own. */
+    /**
+     * The style sheets that every page loads. The shared sheet comes first, so that the page-specific sheets can
+     * override it.
+     */
     private static final List<String> STYLES = List.of(
             "console.css",
             "overview.css",
@@ -30,35 +33,34 @@ public final class Assets {
             "security.css",
             "connect.css");
 
-    /** {@code pages.js} imports those below it. */
     private static final List<String> SCRIPTS =
-            List.of("theme.js", "keys.js", "live.js", "fleet.js", "pages.js", "copy.js", "filter.js");
+            List.of("theme.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js");
 
     private static final String PATH = "/assets/{version}/{name}";
 
     private final Map<String, Asset> byName = new LinkedHashMap<>();
     private final String version;
 
-    /** @throws IOException when one is missing from the class path */
+    /** @throws IOException if an asset is missing from the class path */
     public Assets() throws IOException {
         for (String sheet : STYLES) {
-            add(sheet, "text/css; charset=utf-8", OWN + sheet);
+            add(sheet, "text/css; charset=utf-8", RESOURCE_DIRECTORY + sheet);
         }
         for (String script : SCRIPTS) {
-            add(script, "text/javascript; charset=utf-8", OWN + script);
+            add(script, "text/javascript; charset=utf-8", RESOURCE_DIRECTORY + script);
         }
-        add("icon.svg", "image/svg+xml", OWN + "icon.svg");
+        add("icon.svg", "image/svg+xml", RESOURCE_DIRECTORY + "icon.svg");
         add("htmx.js", "text/javascript; charset=utf-8", HTMX);
         version = Digest.of(byName.values().stream().map(Asset::content).toList());
     }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, this::serve);
-        // Javalin would answer HEAD by itself, with 200 for missing files.
+        // Without this route, Javalin would respond to HEAD with 200 even for missing files.
         routes.head(PATH, this::serve);
     }
 
-    /** Returns the paths of all style sheets, in their order. */
+    /** Returns the paths of all style sheets, in cascade order. */
     public List<String> styles() {
         return STYLES.stream().map(this::path).toList();
     }
@@ -71,7 +73,7 @@ public final class Assets {
     private void serve(Context ctx) {
         Asset asset = byName.get(ctx.pathParam("name"));
         if (asset == null || !ctx.pathParam("version").equals(version)) {
-            throw new NotFoundResponse("There is no such file; reload the page.");
+            throw new NotFoundResponse("File not found. Reload the page.");
         }
         ctx.header("Cache-Control", "public, max-age=31536000, immutable");
         ctx.contentType(asset.type()).result(asset.content());
@@ -80,12 +82,12 @@ public final class Assets {
     private void add(String name, String type, String resource) throws IOException {
         try (InputStream in = Assets.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IOException("not on the class path: " + resource);
+                throw new IOException("console asset is missing from the class path: " + resource);
             }
             byName.put(name, new Asset(type, in.readAllBytes()));
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // private, and never compared
+    @SuppressWarnings("ArrayRecordComponent") // The record is private and never compared.
     private record Asset(String type, byte[] content) {}
 }

@@ -3,14 +3,14 @@ package io.rollcall.adminui.page;
 import io.javalin.http.Context;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.adminui.ConsoleAudit;
-import io.rollcall.adminui.ConsoleAudit.Refused;
+import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.viewer.Viewer;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes what users ask for, each action once it is on record. Thread-safe. */
+/** Executes user actions, each only after it has been recorded in the audit log. Thread-safe. */
 public final class AuditedActions {
 
     private static final Logger log = LoggerFactory.getLogger(AuditedActions.class);
@@ -21,45 +21,48 @@ public final class AuditedActions {
         this.audit = audit;
     }
 
-    /** An action with a result, or with a refusal of its own kind. */
+    /** An action that returns a result or is refused with an exception of type {@code E}. */
     @FunctionalInterface
     public interface Action<T, E extends Exception> {
         T execute() throws IOException, E;
     }
 
-    /** As {@link #execute(Context, String, UserAction, Action)}, for the viewer of this request. */
-    public <T, E extends Exception> T execute(Context ctx, UserAction what, Action<T, E> action) throws E {
-        return execute(ctx, Viewer.of(ctx).name(), what, action);
+    /** Records and executes an action on behalf of the user who sent the request. */
+    public <T, E extends Exception> T execute(Context ctx, UserAction userAction, Action<T, E> action) throws E {
+        return execute(ctx, Viewer.of(ctx).name(), userAction, action);
     }
 
     /**
      * Records the action and executes it.
      *
-     * @throws ServiceUnavailableResponse if it could not be recorded or stored; nothing was changed
-     * @throws E if it is refused; the refusal is on record, too
+     * @throws ServiceUnavailableResponse if the audit log could not be written or the change could not be stored;
+     *     nothing has changed in that case
+     * @throws E if the action is refused; the refusal is recorded as well
      */
-    public <T, E extends Exception> T execute(Context ctx, String user, UserAction what, Action<T, E> action) throws E {
+    public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
+            throws E {
         String address = ctx.req().getRemoteAddr();
         try {
-            audit.act(user, address, what);
+            audit.recordAction(user, address, userAction);
         } catch (IOException e) {
-            log.error("{} could not {}: it cannot be put on record", user, what.name(), e);
+            log.error(
+                    "User {} could not perform {} because the audit log cannot be written", user, userAction.name(), e);
             throw new ServiceUnavailableResponse(
-                    "Nothing was changed: the gateway cannot put changes on record now. Its log says why.");
+                    "Nothing was changed: the audit log cannot be written. See the gateway log for details.");
         }
         boolean isDone = false;
         try {
             T result = action.execute();
             isDone = true;
-            log.info("{} did {} {}", user, what.name(), what.about());
+            log.info("User {} performed {}: {}", user, userAction.name(), userAction.details());
             return result;
         } catch (IOException e) {
-            log.error("{} could not {}: it cannot be stored", user, what.name(), e);
+            log.error("User {} could not perform {} because the change cannot be stored", user, userAction.name(), e);
             throw new ServiceUnavailableResponse(
-                    "Nothing was changed: the gateway cannot store changes now. Its log says why.");
+                    "Nothing was changed: the gateway cannot store changes. See the gateway log for details.");
         } finally {
             if (!isDone) {
-                audit.actionRefused(user, address, what, Refused.FAILED);
+                audit.actionRefused(user, address, userAction, RefusalReason.FAILED);
             }
         }
     }

@@ -2,11 +2,14 @@ package io.rollcall.adminui.page;
 
 import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 
-/** The addresses of the pages that block a member's certificate, and unblock it. */
+/** Builds the URLs of the pages that block and unblock a certificate. */
 public final class CertificateLinks {
     private CertificateLinks() {}
 
-    /** @param member {@code alpha/node/7} or {@code alpha/operator/ana} */
+    /**
+     * @param member the node or operator to which the certificate was issued, such as {@code alpha/node/7} or
+     *     {@code alpha/operator/ana}
+     */
     public static String block(String member, String serial) {
         return "/certificates/block" + query(member, serial);
     }

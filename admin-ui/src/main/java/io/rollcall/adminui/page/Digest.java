@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Tells contents apart by 12 hexadecimal digits of their SHA-256. */
+/** Computes a short content hash: the first 12 hex digits of the SHA-256. */
 final class Digest {
     private static final int BYTES = 6;
 
@@ -16,7 +16,7 @@ final class Digest {
             contents.forEach(sha256::update);
             return HexFormat.of().formatHex(sha256.digest(), 0, BYTES);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -7,7 +7,7 @@ import io.javalin.http.HttpStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers errors with a page or JSON; a stack trace goes to the log, never to a browser. */
+/** Turns errors into an error page or a JSON response. Stack traces are logged and never sent to the browser. */
 public final class ErrorPages {
 
     private static final Logger log = LoggerFactory.getLogger(ErrorPages.class);
@@ -21,34 +21,37 @@ public final class ErrorPages {
     public void register(RoutesConfig routes) {
         routes.exception(
                 HttpResponseException.class,
-                (refused, ctx) -> answer(ctx, HttpStatus.forStatus(refused.getStatus()), sentence(refused)));
+                (exception, ctx) -> respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception)));
         routes.exception(Exception.class, (failure, ctx) -> {
-            log.error("{} {} failed", ctx.method(), ctx.path(), failure);
-            answer(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "The gateway's log says what went wrong.");
+            log.error("Console request {} {} failed", ctx.method(), ctx.path(), failure);
+            respond(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "See the gateway log for details.");
         });
     }
 
-    private void answer(Context ctx, HttpStatus status, String message) {
+    private void respond(Context ctx, HttpStatus status, String message) {
         if (Problem.isJson(ctx)) {
             Problem.json(ctx, status, message);
         } else {
             ctx.status(status);
-            pages.error(ctx, new ErrorReport(status.getCode(), heading(status), message));
+            pages.renderError(ctx, new ErrorReport(status.getCode(), heading(status), message));
         }
     }
 
     private static String heading(HttpStatus status) {
         return switch (status) {
-            case NOT_FOUND -> "There is no such page";
-            case FORBIDDEN -> "Refused";
-            case INTERNAL_SERVER_ERROR -> "Something broke";
+            case NOT_FOUND -> "Page not found";
+            case FORBIDDEN -> "Access denied";
+            case INTERNAL_SERVER_ERROR -> "Internal error";
             default -> status.getMessage();
         };
     }
 
-    /** Returns the message, but not Javalin's "Endpoint GET /x not found", which only repeats the heading. */
-    private static String sentence(HttpResponseException refused) {
-        String message = refused.getMessage();
-        return message == null || message.startsWith("Endpoint ") ? "Nothing is served at this address." : message;
+    /**
+     * Returns the message to show on the error page. Javalin's default "Endpoint GET /x not found" is replaced, because
+     * it only repeats the page's heading.
+     */
+    private static String userMessage(HttpResponseException exception) {
+        String message = exception.getMessage();
+        return message == null || message.startsWith("Endpoint ") ? "There is no page at this URL." : message;
     }
 }

@@ -3,7 +3,7 @@ package io.rollcall.adminui.page;
 import java.util.List;
 import java.util.Set;
 
-/** The console's main pages, in the order of the navigation. Only those are shown that the console serves. */
+/** The console's main pages, in navigation order. Only pages that have a registered route are shown. */
 public final class Navigation {
     private static final List<Entry> ALL = List.of(
             new Entry("overview", "/", "Overview"),
@@ -16,25 +16,32 @@ public final class Navigation {
 
     private volatile Set<String> paths = Set.of();
 
-    /** @param key names the entry in {@link View#active} */
+    /**
+     * A link in the navigation bar.
+     *
+     * @param key the entry's identifier; a page highlights this entry by using the key as its {@link View#active} value
+     */
     public record Entry(String key, String path, String label) {
-        /** Returns whether the open page is this one, or one below it. */
-        public boolean isOpen(String active) {
+        /**
+         * Returns whether this entry should be highlighted, which is the case on its own page and on that page's
+         * subpages.
+         */
+        public boolean isActive(String active) {
             return key.equals(active) || (key.equals("namespaces") && active.startsWith("ns:"));
         }
     }
 
-    /** @param served the paths of all routes, as registered */
-    public void serve(Set<String> served) {
-        paths = Set.copyOf(served);
+    /** Records which routes the server has registered. Navigation entries without a route are hidden. */
+    public void setRoutes(Set<String> routePaths) {
+        paths = Set.copyOf(routePaths);
     }
 
     /** Returns whether there is a route with this path. */
-    public boolean serves(String path) {
+    public boolean hasRoute(String path) {
         return paths.contains(path);
     }
 
     List<Entry> entries() {
-        return ALL.stream().filter(entry -> serves(entry.path())).toList();
+        return ALL.stream().filter(entry -> hasRoute(entry.path())).toList();
     }
 }

@@ -4,9 +4,9 @@ import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import java.util.List;
 
 /**
- * The content of the navigation.
+ * The model of the navigation bar.
  *
- * @param active the key of the open page
+ * @param active the key of the navigation entry to highlight for the current page
  */
 public record NavigationModel(List<Navigation.Entry> entries, String active, int namespaces, long nodes) {
     static NavigationModel of(Navigation navigation, String active, List<NamespaceSummary> namespaces) {

@@ -4,26 +4,26 @@ import io.javalin.http.Context;
 import java.util.Optional;
 
 /**
- * The user of a page.
+ * The signed-in user for whom a page is rendered.
  *
- * @param user the name at the top of the page
- * @param csrf the token its forms send back
+ * @param user the name shown at the top of the page
+ * @param csrf the CSRF token that the page's forms submit
  */
 public record PageUser(String user, String csrf) {
 
     private static final String ATTRIBUTE = "rollcall.user";
 
-    /** Sets this user for the pages of this request. */
-    public void enter(Context ctx) {
+    /** Attaches this user to the request. */
+    public void attachTo(Context ctx) {
         ctx.attribute(ATTRIBUTE, this);
     }
 
-    /** Returns the user of this request; empty if nobody has signed in. */
+    /** Returns the user of this request, or empty if no user is signed in. */
     public static Optional<PageUser> of(Context ctx) {
         return Optional.ofNullable(ctx.attribute(ATTRIBUTE));
     }
 
-    /** Keeps the token out of logs. */
+    /** Omits the CSRF token, so that it is never logged. */
     @Override
     public String toString() {
         return "PageUser[" + user + "]";

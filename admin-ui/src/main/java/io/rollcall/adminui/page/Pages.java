@@ -7,98 +7,133 @@ import gg.jte.output.StringOutput;
 import io.javalin.http.Context;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.viewer.Viewer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Renders pages from precompiled templates: whole pages for a browser, and parts for {@link Refreshes}. */
+/**
+ * Renders HTML from precompiled templates. A normal page load returns the whole page. When an open page refreshes
+ * itself, {@link RefreshHandler} returns only the sections ({@link Part}s) that have changed.
+ */
 public final class Pages {
 
     private final TemplateEngine templates = TemplateEngine.createPrecompiled(
             null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.adminui.jte");
     private final Assets assets;
     private final Navigation navigation;
-    private final Refreshes refreshes;
+    private final RefreshHandler refreshes;
 
-    /** @param tick returns the number of signals sent to viewers */
+    /**
+     * @param tick supplies a counter that is incremented whenever open pages need to refresh. Each increment
+     *     invalidates the cached renderings.
+     */
     public Pages(Assets assets, Navigation navigation, LongSupplier tick) {
         this.assets = assets;
         this.navigation = navigation;
-        this.refreshes = new Refreshes(tick);
+        this.refreshes = new RefreshHandler(tick);
     }
 
-    /** Renders a page that keeps itself up to date. */
-    public void live(Context ctx, Supplier<View> view) {
-        if (Refreshes.isOne(ctx)) {
-            refreshes.answer(ctx, () -> rendered(Viewer.of(ctx).backend(), view.get()));
+    /**
+     * Renders a page that refreshes automatically. A normal page load gets the whole page, and a refresh request gets
+     * only the sections that have changed.
+     */
+    public void renderLive(Context ctx, Supplier<View> view) {
+        if (RefreshHandler.isRefresh(ctx)) {
+            refreshes.respond(ctx, () -> render(Viewer.of(ctx).backend(), view.get()));
         } else {
             View page = view.get();
-            RenderedView all = rendered(Viewer.of(ctx).backend(), page);
+            RenderedView rendered = render(Viewer.of(ctx).backend(), page);
             PageLayout layout = layout(ctx, page.title(), page.active(), page.events());
-            framed(ctx, layout, all.navigation(), all.revision(), all.content());
+            html(
+                    ctx,
+                    "layout.jte",
+                    Map.of(
+                            "layout",
+                            layout,
+                            "navigation",
+                            rendered.navigation().content(),
+                            "revision",
+                            rendered.revision().content(),
+                            "api",
+                            rendered.api().content(),
+                            "content",
+                            rendered.content()));
         }
     }
 
-    /** Renders a page that changes only on user actions. */
-    public void still(Context ctx, String title, String template, Object model) {
-        still(ctx, title, "account", template, model);
+    /** Renders a page that does not refresh automatically, and highlights "Account" in the navigation bar. */
+    public void renderStatic(Context ctx, String title, String template, Object model) {
+        renderStatic(ctx, title, "account", template, model);
     }
 
-    /** Renders a page for users who are not signed in: no navigation, no counts. */
-    public void plain(Context ctx, String title, String template, Object model) {
+    /**
+     * Same as {@link #renderStatic(Context, String, String, Object)}, but also shows the "API" menu, which offers a
+     * JSON link or shell command as an alternative to the page.
+     */
+    public void renderStatic(Context ctx, String title, ApiEquivalent api, String template, Object model) {
+        Map<String, Object> parameters = staticPage(ctx, title, "account", template, model);
+        parameters.put("api", api(Viewer.of(ctx).backend(), api).content());
+        html(ctx, "layout.jte", parameters);
+    }
+
+    /** Renders a page without the navigation bar, for users who are not signed in. */
+    public void renderPlain(Context ctx, String title, String template, Object model) {
         Content content = output -> templates.render(template, model, output);
         html(ctx, "plain.jte", Map.of("title", title, "assets", assets, "content", content));
     }
 
-    void error(Context ctx, ErrorReport report) {
+    void renderError(Context ctx, ErrorReport report) {
         if (PageUser.of(ctx).isPresent()) {
-            still(ctx, report.heading(), "", "error.jte", report);
+            renderStatic(ctx, report.heading(), "", "error.jte", report);
         } else {
-            plain(ctx, report.heading(), "error.jte", report);
+            renderPlain(ctx, report.heading(), "error.jte", report);
         }
     }
 
-    /** @param active its entry in the navigation, as in {@link View} */
-    public void still(Context ctx, String title, String active, String template, Object model) {
-        framed(
-                ctx,
-                layout(ctx, title, active, ""),
-                navigation(Viewer.of(ctx).backend(), active),
-                RenderedPart.of("live-revision", ""),
-                output -> templates.render(template, model, output));
+    /**
+     * Renders a page that does not refresh automatically. {@code active} is the key of the navigation entry to
+     * highlight.
+     */
+    public void renderStatic(Context ctx, String title, String active, String template, Object model) {
+        html(ctx, "layout.jte", staticPage(ctx, title, active, template, model));
     }
 
-    private RenderedView rendered(ConsoleBackend backend, View view) {
+    /**
+     * Returns a mutable map of the parameters that {@code layout.jte} needs to render a page that does not refresh
+     * automatically.
+     */
+    private Map<String, Object> staticPage(Context ctx, String title, String active, String template, Object model) {
+        Map<String, Object> parameters = new HashMap<>();
+        parameters.put("layout", layout(ctx, title, active, ""));
+        parameters.put(
+                "navigation", navigation(Viewer.of(ctx).backend(), active).content());
+        parameters.put("content", (Content) output -> templates.render(template, model, output));
+        return parameters;
+    }
+
+    private RenderedView render(ConsoleBackend backend, View view) {
         return new RenderedView(
                 navigation(backend, view.active()),
-                rendered(new Part("live-revision", "part/revision.jte", view.revision())),
-                view.parts().stream().map(this::rendered).toList());
+                render(new Part("live-revision", "part/revision.jte", view.revision())),
+                api(backend, view.api()),
+                view.parts().stream().map(this::render).toList());
     }
 
     private RenderedPart navigation(ConsoleBackend backend, String active) {
-        return rendered(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, backend.namespaces())));
+        return render(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, backend.namespaces())));
     }
 
-    private RenderedPart rendered(Part part) {
+    private RenderedPart render(Part part) {
         StringOutput output = new StringOutput();
         templates.render(part.template(), part.model(), output);
         return RenderedPart.of(part.id(), output.toString().strip());
     }
 
-    private void framed(
-            Context ctx, PageLayout layout, RenderedPart navigation, RenderedPart revision, Content content) {
-        html(
-                ctx,
-                "layout.jte",
-                Map.of(
-                        "layout",
-                        layout,
-                        "navigation",
-                        navigation.content(),
-                        "revision",
-                        revision.content(),
-                        "content",
-                        content));
+    private RenderedPart api(ConsoleBackend backend, ApiEquivalent api) {
+        StringOutput output = new StringOutput();
+        templates.render("part/api.jte", Map.<String, Object>of("api", api, "gateway", backend.gateway()), output);
+        return RenderedPart.of("api-commands", output.toString().strip());
     }
 
     private void html(Context ctx, String template, Map<String, Object> parameters) {

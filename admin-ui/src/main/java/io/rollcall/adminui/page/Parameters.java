@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads the query part of a request's address. Each method refuses what it cannot read, naming the parameter. */
+/** Parses a request's query parameters. An invalid value causes a 400 response that names the parameter. */
 public final class Parameters {
-    private static final int LONGEST = 200;
+    private static final int MAX_LENGTH = 200;
 
     private final Context request;
 
@@ -17,63 +17,68 @@ public final class Parameters {
         this.request = request;
     }
 
-    /** Returns a text without spaces around it; empty: not given. */
+    /** Returns the parameter without surrounding whitespace, or an empty string if it is absent. */
     public String text(String name) {
         String value = request.queryParam(name);
-        if (value != null && value.length() > LONGEST) {
-            throw refused(name, value.length() + " characters", "at most " + LONGEST);
+        if (value != null && value.length() > MAX_LENGTH) {
+            throw invalid(name, value.length() + " characters", "at most " + MAX_LENGTH);
         }
         return value == null ? "" : value.strip();
     }
 
-    /** Returns the constant whose name, in lower case, is given; empty: none is. */
-    public <E extends Enum<E>> Optional<E> word(String name, Class<E> words) {
+    /**
+     * Parses the parameter as an enum constant, which the URL spells in lower case. Returns empty if the parameter is
+     * absent.
+     */
+    public <E extends Enum<E>> Optional<E> enumValue(String name, Class<E> type) {
         String value = text(name);
         if (value.isEmpty()) {
             return Optional.empty();
         }
-        E[] all = words.getEnumConstants();
-        return Optional.of(Arrays.stream(all)
-                .filter(one -> word(one).equals(value))
+        E[] constants = type.getEnumConstants();
+        return Optional.of(Arrays.stream(constants)
+                .filter(constant -> enumValue(constant).equals(value))
                 .findFirst()
-                .orElseThrow(() -> refused(
-                        name, value, Arrays.stream(all).map(Parameters::word).collect(Collectors.joining(", ")))));
+                .orElseThrow(() -> invalid(
+                        name,
+                        value,
+                        Arrays.stream(constants).map(Parameters::enumValue).collect(Collectors.joining(", ")))));
     }
 
-    /** Returns the constant's word in an address: its name in lower case. */
-    public static String word(Enum<?> constant) {
+    /** Returns the enum constant's name in lower case, which is how URLs represent the constant. */
+    public static String enumValue(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
     public boolean flag(String name) {
         String value = text(name);
         if (!value.isEmpty() && !value.equals("true") && !value.equals("false")) {
-            throw refused(name, value, "true, false");
+            throw invalid(name, value, "true, false");
         }
         return value.equals("true");
     }
 
-    public int number(String name, int otherwise, int least, int most) {
-        return (int) number(name, (long) otherwise, least, most);
+    public int number(String name, int defaultValue, int min, int max) {
+        return (int) number(name, (long) defaultValue, min, max);
     }
 
-    public long number(String name, long otherwise, long least, long most) {
+    public long number(String name, long defaultValue, long min, long max) {
         String value = text(name);
         if (value.isEmpty()) {
-            return otherwise;
+            return defaultValue;
         }
         try {
             long number = Long.parseLong(value);
-            if (number >= least && number <= most) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw refused(name, value, least + ".." + most);
+            throw invalid(name, value, min + ".." + max);
         }
-        throw refused(name, value, least + ".." + most);
+        throw invalid(name, value, min + ".." + max);
     }
 
-    private static BadRequestResponse refused(String name, String value, String expected) {
+    private static BadRequestResponse invalid(String name, String value, String expected) {
         return new BadRequestResponse(name + ": " + value + " (expected: " + expected + ")");
     }
 }

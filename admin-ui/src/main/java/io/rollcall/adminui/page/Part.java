@@ -1,11 +1,11 @@
 package io.rollcall.adminui.page;
 
 /**
- * A part of a page. When the page refreshes itself, it gets only the parts that have changed; so what changes together
- * belongs together.
+ * A section of a page that is refreshed as a unit. A refresh transfers only the parts that have changed, so content
+ * that changes together belongs in the same part.
  *
- * @param id of its element, unique on the page: letters, digits and '-'
- * @param template of its content, which may be empty
- * @param model the data of the template
+ * @param id the element id, which must be unique on the page and consist of letters, digits and '-'
+ * @param template the name of the template, whose output may be empty
+ * @param model the template's model
  */
 public record Part(String id, String template, Object model) {}

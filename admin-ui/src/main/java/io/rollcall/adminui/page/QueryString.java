@@ -3,7 +3,7 @@ package io.rollcall.adminui.page;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Builds the query part of an address. Used by one thread. */
+/** Builds the query string of a URL. Not thread-safe. */
 public final class QueryString {
     private final StringBuilder text = new StringBuilder();
 
@@ -18,7 +18,7 @@ public final class QueryString {
         return this;
     }
 
-    /** Returns it with its question mark; empty without parameters. */
+    /** Returns the query string with its leading question mark, or an empty string if there are no parameters. */
     @Override
     public String toString() {
         return text.toString();

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A part as HTML.
+ * A {@link Part} (a section of a page that is refreshed as a unit), rendered as HTML.
  *
- * @param hash tells it from other content of this part; pages send back those that they show
+ * @param hash identifies this version of the part. In each refresh request, the browser sends the hashes of the parts
+ *     that are on screen.
  */
 record RenderedPart(String id, String hash, String html) {
 
@@ -17,12 +18,12 @@ record RenderedPart(String id, String hash, String html) {
         return new RenderedPart(id, Digest.of(List.of(id.getBytes(StandardCharsets.US_ASCII), content)), html);
     }
 
-    /** For a whole page. */
+    /** Returns this section's HTML element, for inclusion in a full page load. */
     Content content() {
         return output -> output.writeContent(element(""));
     }
 
-    /** For a page that is open, where each replaces the element of its id. */
+    /** Returns the HTML of a refresh response, in which each part replaces the element with the same id. */
     static String replacements(List<RenderedPart> parts) {
         return parts.stream().map(part -> part.element(" hx-swap-oob=\"true\"")).collect(Collectors.joining());
     }

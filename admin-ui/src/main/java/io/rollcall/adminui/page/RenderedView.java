@@ -6,18 +6,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A live page as HTML: what changes in its frame, and its own parts.
+ * An automatically refreshing page, rendered as HTML. It is divided into parts, which are sections that are refreshed
+ * independently. Three parts belong to the layout that all pages share, and the rest are the page's own content.
  *
- * @param navigation with the numbers of namespaces and nodes
- * @param revision that the page shows
+ * @param navigation the navigation bar, which includes the namespace and node counts
+ * @param revision the revision number in the page header
+ * @param api the content of the "API" menu, whose URLs include the page's current filter
  */
-record RenderedView(RenderedPart navigation, RenderedPart revision, List<RenderedPart> parts) {
+record RenderedView(RenderedPart navigation, RenderedPart revision, RenderedPart api, List<RenderedPart> parts) {
 
     Content content() {
         return output -> parts.forEach(part -> part.content().writeTo(output));
     }
 
-    /** Returns the parts that an open page does not show yet. */
+    /**
+     * Returns the parts whose hashes are not in {@code shownHashes}. These are the parts that the browser does not have
+     * yet.
+     */
     List<RenderedPart> without(Set<String> shownHashes) {
         return all().filter(part -> !shownHashes.contains(part.hash())).toList();
     }
@@ -27,6 +32,6 @@ record RenderedView(RenderedPart navigation, RenderedPart revision, List<Rendere
     }
 
     private Stream<RenderedPart> all() {
-        return Stream.concat(Stream.of(navigation, revision), parts.stream());
+        return Stream.concat(Stream.of(navigation, revision, api), parts.stream());
     }
 }

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Headers of every answer: only the console's own content may be loaded or run, no other site may frame it, and nothing
- * is cached.
+ * Adds security headers to every response. The headers allow only the console's own content to be loaded or run, forbid
+ * framing, and disable caching.
  */
 public final class SecurityHeaders {
 
@@ -16,10 +16,13 @@ public final class SecurityHeaders {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
                     + " connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 
-    /** An address or localhost: there, HSTS for a year would affect other services of the machine. */
-    private static final Pattern NO_NAME = Pattern.compile("localhost|.*\\.localhost|[0-9.]+|\\[.*");
+    /**
+     * Matches IP addresses and localhost. The HSTS header is omitted for these hosts. HSTS applies to all ports of a
+     * host, so sending the header would make the browser require HTTPS from every other service on the same machine.
+     */
+    private static final Pattern IP_OR_LOCALHOST = Pattern.compile("localhost|.*\\.localhost|[0-9.]+|\\[.*");
 
-    private static final String A_YEAR = "max-age=31536000";
+    private static final String HSTS_ONE_YEAR = "max-age=31536000";
 
     private SecurityHeaders() {}
 
@@ -28,23 +31,23 @@ public final class SecurityHeaders {
     }
 
     private static void set(Context ctx) {
-        each(ctx.req().getServerName(), ctx::header);
+        forEach(ctx.req().getServerName(), ctx::header);
     }
 
     /**
-     * Passes on the name and value of each header.
+     * Calls {@code header} with the name and value of each security header.
      *
-     * @param host the host in the request; null if absent
+     * @param host the request's host, or null if the request does not specify a host
      */
-    public static void each(@Nullable String host, BiConsumer<String, String> header) {
+    public static void forEach(@Nullable String host, BiConsumer<String, String> header) {
         header.accept("Content-Security-Policy", POLICY);
         header.accept("X-Content-Type-Options", "nosniff");
         header.accept("Referrer-Policy", "no-referrer");
         header.accept("Cross-Origin-Opener-Policy", "same-origin");
         header.accept("Cross-Origin-Resource-Policy", "same-origin");
         header.accept("Cache-Control", "no-store");
-        if (host != null && !NO_NAME.matcher(host).matches()) {
-            header.accept("Strict-Transport-Security", A_YEAR);
+        if (host != null && !IP_OR_LOCALHOST.matcher(host).matches()) {
+            header.accept("Strict-Transport-Security", HSTS_ONE_YEAR);
         }
     }
 }

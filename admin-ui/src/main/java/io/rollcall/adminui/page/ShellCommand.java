@@ -3,38 +3,38 @@ package io.rollcall.adminui.page;
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
 
 /**
- * Formats the commands that show or do the same as a page. The credentials are where {@code scripts/dev-certs} writes them.
+ * Formats the shell commands that the "API" menu shows as alternatives to a page. The commands use the credential paths
+ * that {@code scripts/dev-certs} creates.
  */
 public final class ShellCommand {
     private ShellCommand() {}
 
     /**
-     * Returns a command of the namespace's operator.
+     * Returns a command that runs with the credentials of the namespace's operator.
      *
-     * @param verb with its own arguments
-     * @param gateway where nodes connect, as {@code host:port}
+     * @param subcommand the subcommand and its arguments
+     * @param gateway the address to which nodes connect, as {@code host:port}
      */
-    public static String of(String verb, String gateway, String namespace) {
-        return with(verb, gateway, namespace + "/operator-admin");
+    public static String of(String subcommand, String gateway, String namespace) {
+        return format(subcommand, gateway, namespace + "/operator-admin");
     }
 
-    /** Returns a command of a node itself. */
-    public static String ofNode(String verb, String gateway, String namespace, int id) {
-        return with(verb, gateway, namespace + "/node-" + id);
+    /** Returns a {@code scripts/rollcall} command line that authenticates with the credentials of node {@code id}. */
+    public static String ofNode(String subcommand, String gateway, String namespace, int id) {
+        return format(subcommand, gateway, namespace + "/node-" + id);
     }
 
     /**
-     * Returns a command that fetches the JSON of a page, with an API token in {@code $TOKEN}. For pages that no command of
-     * {@code scripts/rollcall} shows, since they are not about one namespace.
+     * Returns a curl command that fetches a page's JSON with the API token in {@code $TOKEN}.
      *
-     * @param path with its query
+     * @param path the API path, including its query string
      */
-    public static String fetching(String path, GatewayView gateway) {
+    public static String curl(String path, GatewayView gateway) {
         return "curl --cacert dev-certs/gateway/ca.pem -H \"Authorization: Bearer $TOKEN\" 'https://"
-                + gateway.console() + path + "'";
+                + gateway.consoleAddress() + path + "'";
     }
 
-    private static String with(String verb, String gateway, String member) {
-        return "scripts/rollcall " + verb + " --target " + gateway + " --credentials dev-certs/" + member;
+    private static String format(String subcommand, String gateway, String member) {
+        return "scripts/rollcall " + subcommand + " --target " + gateway + " --credentials dev-certs/" + member;
     }
 }

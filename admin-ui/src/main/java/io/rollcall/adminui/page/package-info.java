@@ -1,4 +1,4 @@
-/** Shared by all pages: layout, assets, headers, error pages and value formats. */
+/** Code that all pages share: layout, assets, headers, error pages and value formatting. */
 @NullMarked
 package io.rollcall.adminui.page;
 

@@ -5,8 +5,8 @@ import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import java.util.List;
 
 /**
- * Why callers were refused, and which were the last.
+ * A refusal reason, together with the callers that the gateway most recently refused for that reason.
  *
- * @param latest the newest first, one for each caller and network address
+ * @param latest the latest refusal for each caller and IP address, newest first
  */
 public record RefusedCallers(RefusalCount reason, List<GatewayEvent> latest) {}

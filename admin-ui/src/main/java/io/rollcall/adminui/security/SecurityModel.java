@@ -1,8 +1,7 @@
 package io.rollcall.adminui.security;
 
 import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
-import io.rollcall.adminui.ConsoleBackend.GatewayView;
-import io.rollcall.adminui.ConsoleReports.CredentialLife;
+import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.events.EventsModel;
@@ -16,45 +15,44 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The content of the security page.
+ * The model of the Security page.
  *
- * @param lives that end first, at most {@value #MOST_BARS}
- * @param blocks of certificates, the latest first
- * @param access of the viewer
- * @param reloads of files, the newest first
- * @param revision of all namespaces
- * @param now when it was created
+ * @param validity the chart of the {@value #MAX_BARS} certificates that expire soonest
+ * @param credentials the total number of certificates
+ * @param blocks the blocked certificates, most recently blocked first
+ * @param access the signed-in user's roles
+ * @param reloads the reloads of configuration, certificate and key files, newest first
+ * @param revision the sum of the revisions of all namespaces
+ * @param now the time of rendering
  */
 public record SecurityModel(
-        LifeBars lives,
+        ValidityChart validity,
         int credentials,
         List<CertificateBlock> blocks,
         Access access,
         List<GatewayEvent> reloads,
         List<RefusedCallers> refused,
-        GatewayView gateway,
         long revision,
         Instant now) {
-    static final int MOST_BARS = 40;
-    private static final int CALLERS = 4;
+    static final int MAX_BARS = 40;
+    private static final int MAX_CALLERS = 4;
 
     /**
-     * @param credentials those that end first at the beginning
-     * @param refusals the newest first
+     * @param credentials the certificates, ordered by expiry time
+     * @param refusals the refusal events, newest first
      */
     static SecurityModel of(
-            List<CredentialLife> credentials,
+            List<CertificateValidity> credentials,
             List<CertificateBlock> blocks,
             Access access,
             List<GatewayEvent> reloads,
             List<RefusalCount> reasons,
             List<GatewayEvent> refusals,
-            GatewayView gateway,
             long revision,
             Instant now) {
-        List<CredentialLife> first = credentials.subList(0, Math.min(MOST_BARS, credentials.size()));
+        List<CertificateValidity> first = credentials.subList(0, Math.min(MAX_BARS, credentials.size()));
         return new SecurityModel(
-                LifeBars.of(first, now),
+                ValidityChart.of(first, now),
                 credentials.size(),
                 blocks,
                 access,
@@ -64,21 +62,24 @@ public record SecurityModel(
                                 reason, latest(refusals.stream().filter(event -> event.reason()
                                         .equals(reason.reason())))))
                         .toList(),
-                gateway,
                 revision,
                 now);
     }
 
-    /** Returns whether the viewer may block any certificate. */
+    /** Returns whether the signed-in user may block certificates in at least one namespace. */
     public boolean mayBlock() {
         return access.isAdministrator();
     }
 
-    /** Returns whether the viewer may block the certificate of a refused caller, which has proven whose it is. */
+    /**
+     * Returns whether to show a "Block certificate" link for a refused caller. The caller's certificate must have been
+     * verified and must not be blocked yet. In addition, the signed-in user must be an administrator of the caller's
+     * namespace.
+     */
     public boolean mayBlock(GatewayEvent refused) {
         return refused.caller().startsWith("spiffe://")
                 && !refused.certificate().isEmpty()
-                && !refused.isClaimed()
+                && !refused.isCallerUnverified()
                 && access.allows(Role.ADMINISTRATOR, refused.namespace())
                 && blocks.stream()
                         .map(CertificateBlock::certificate)
@@ -90,10 +91,10 @@ public record SecurityModel(
         Map<String, GatewayEvent> byCaller = new LinkedHashMap<>();
         refusals.forEach(event -> byCaller.putIfAbsent(event.caller() + " " + host(event.address()), event));
         Collection<GatewayEvent> all = byCaller.values();
-        return all.stream().limit(CALLERS).toList();
+        return all.stream().limit(MAX_CALLERS).toList();
     }
 
-    /** Returns an address without its port, which is another for each connection. */
+    /** Returns an address without its port, so that all connections from one host count as the same caller. */
     private static String host(String address) {
         int port = address.lastIndexOf(':');
         return port < 0 ? address : address.substring(0, port);

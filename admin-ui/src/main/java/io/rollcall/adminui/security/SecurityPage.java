@@ -5,6 +5,7 @@ import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
 import io.rollcall.adminui.viewer.Viewer;
@@ -12,12 +13,11 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * {@code /security}: how long certificates live, which are blocked, which files were reloaded, and who was refused and
- * why.
+ * Serves {@code /security}, which shows certificate expiry, blocked certificates, refused callers and file reloads.
  */
 public final class SecurityPage {
-    private static final int RELOADS = 10;
-    private static final int REFUSALS = 1_000;
+    private static final int MAX_RELOADS = 10;
+    private static final int MAX_REFUSALS = 1_000;
 
     private final Pages pages;
     private final Clock clock;
@@ -28,26 +28,32 @@ public final class SecurityPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/security", ctx -> pages.live(ctx, () -> view(Viewer.of(ctx))));
+        routes.get("/security", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));
     }
 
     private View view(Viewer viewer) {
         ConsoleBackend backend = viewer.backend();
-        List<GatewayEvent> refusals = latest(backend, EventKind.REFUSAL, REFUSALS);
+        List<GatewayEvent> refusals = latest(backend, EventKind.REFUSAL, MAX_REFUSALS);
         SecurityModel model = SecurityModel.of(
                 backend.reports().credentials(),
                 backend.admission().blocks(),
                 viewer.access(),
-                latest(backend, EventKind.CONFIGURATION, RELOADS),
+                latest(backend, EventKind.CONFIGURATION, MAX_RELOADS),
                 backend.reports().refusals(),
                 refusals,
-                backend.gateway(),
                 View.revision(backend.namespaces()),
                 clock.instant());
-        return new View("Security", "security", "/api/v1/events", model.revision(), "security.jte", model);
+        return new View(
+                "Security",
+                "security",
+                "/api/v1/events",
+                model.revision(),
+                new ApiEquivalent("/api/v1/security"),
+                "security.jte",
+                model);
     }
 
-    private static List<GatewayEvent> latest(ConsoleBackend backend, EventKind kind, int most) {
-        return backend.reports().events(EventQuery.newest(most).of(kind)).events();
+    private static List<GatewayEvent> latest(ConsoleBackend backend, EventKind kind, int limit) {
+        return backend.reports().events(EventQuery.newest(limit).ofKind(kind)).events();
     }
 }

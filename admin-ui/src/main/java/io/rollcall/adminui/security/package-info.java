@@ -1,4 +1,4 @@
-/** Shows how long credentials live, which are blocked, what was reloaded, and why callers are refused. */
+/** The Security page, which shows certificate expiry, blocked certificates, file reloads and refused callers. */
 @NullMarked
 package io.rollcall.adminui.security;
 

@@ -1,20 +1,20 @@
 package io.rollcall.adminui.signin;
 
 /**
- * The content of the account page.
+ * The view model of the signed-in user's account page.
  *
- * @param csrf the session's token
- * @param access the role and where it holds, in words
- * @param managesAccounts whether to lead on to accounts and API tokens
- * @param hasPassword whether the user has one here, and not at the issuer
- * @param shortest the minimum length of a password
- * @param refusal why the last change failed; may be empty
+ * @param csrf the session's CSRF token
+ * @param access a description of the user's roles and their namespaces
+ * @param canManageAccounts whether to link to the accounts and API tokens pages
+ * @param hasPassword whether the user signs in with a console password instead of through the OIDC provider
+ * @param minPasswordLength the minimum length of a password
+ * @param refusal the reason why the password change was refused, or empty if there is no error
  */
 public record AccountForm(
         String user,
         String csrf,
         String access,
-        boolean managesAccounts,
+        boolean canManageAccounts,
         boolean hasPassword,
-        int shortest,
+        int minPasswordLength,
         String refusal) {}

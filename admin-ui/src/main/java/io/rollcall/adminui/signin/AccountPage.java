@@ -5,7 +5,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.adminui.ConsoleAudit;
-import io.rollcall.adminui.ConsoleAudit.Refused;
+import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
@@ -16,11 +16,14 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
-/** {@code /account}: what the user may do, and their password; changing it ends every other session of theirs. */
+/**
+ * Serves {@code /account}, where users see their roles and change their password. Changing the password ends all of the
+ * user's other sessions.
+ */
 public final class AccountPage {
 
     static final String PATH = "/account";
-    static final UserAction CHANGE = new UserAction("change-password", "");
+    static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
 
     private final Accounts accounts;
     private final Sessions sessions;
@@ -51,30 +54,39 @@ public final class AccountPage {
 
     private void change(Context ctx) {
         Session session = Session.of(ctx);
-        NewPassword wanted = NewPassword.in(ctx);
-        Optional<String> refusal = wanted.refusal().or(() -> refusal(ctx, session));
+        NewPassword newPassword = NewPassword.from(ctx);
+        Optional<String> refusal = newPassword.validate().or(() -> checkCurrentPassword(ctx, session));
         if (refusal.isPresent()) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
             show(ctx, refusal.get());
             return;
         }
         Account changed = actions.execute(
-                ctx, session.user(), CHANGE, () -> accounts.choosePassword(session.user(), wanted.text()));
+                ctx,
+                session.user(),
+                CHANGE_PASSWORD,
+                () -> accounts.choosePassword(session.user(), newPassword.text()));
         SessionCookie.set(ctx, sessions.begin(changed));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 
-    /** Checks the current password, since somebody else may sit at this browser. */
-    private Optional<String> refusal(Context ctx, Session session) {
-        // A stolen session must not allow guessing the password quickly either, from any number of addresses.
+    /**
+     * Verifies the user's current password, so that someone with access to a signed-in browser cannot take over the
+     * account. Returns an error message, or empty if the password is correct.
+     */
+    private Optional<String> checkCurrentPassword(Context ctx, Session session) {
+        // Rate-limit password attempts per session instead of per IP address, so that an attacker with a stolen session
+        // cannot bypass the limit by using many addresses.
         Optional<Duration> wait = limiter.attempt(session.id());
         if (wait.isPresent()) {
-            audit.actionRefused(session.user(), ctx.req().getRemoteAddr(), CHANGE, Refused.TOO_MANY_ATTEMPTS);
+            audit.actionRefused(
+                    session.user(), ctx.req().getRemoteAddr(), CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
             return Optional.of("Too many wrong passwords. Try again in " + Formats.duration(wait.get()) + ".");
         }
         String current = Objects.requireNonNullElse(ctx.formParam("password"), "");
         if (accounts.verify(session.user(), current, true).isEmpty()) {
-            audit.actionRefused(session.user(), ctx.req().getRemoteAddr(), CHANGE, Refused.WRONG_PASSWORD);
+            audit.actionRefused(
+                    session.user(), ctx.req().getRemoteAddr(), CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
             return Optional.of("The current password is wrong.");
         }
         limiter.succeeded(session.id());
@@ -83,17 +95,17 @@ public final class AccountPage {
 
     private void show(Context ctx, String refusal) {
         Session session = Session.of(ctx);
-        pages.still(
+        pages.renderStatic(
                 ctx,
                 "Account",
                 "account.jte",
                 new AccountForm(
                         session.user(),
                         session.csrf(),
-                        session.access().words(),
-                        session.access().managesAccounts(),
+                        session.access().describe(),
+                        session.access().canManageAccounts(),
                         session.hasPassword(),
-                        Accounts.SHORTEST_PASSWORD,
+                        Accounts.MIN_PASSWORD_LENGTH,
                         refusal));
     }
 }

@@ -10,7 +10,7 @@ final class BearerHeader {
 
     private BearerHeader() {}
 
-    /** Returns the token; empty if the header is absent or of another scheme. */
+    /** Returns the token, or empty if the header is absent or uses another scheme. */
     static Optional<String> token(@Nullable String authorization) {
         return authorization != null && authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
                 ? Optional.of(authorization.substring(SCHEME.length()).strip())

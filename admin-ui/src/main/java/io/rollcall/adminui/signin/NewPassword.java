@@ -5,24 +5,24 @@ import io.rollcall.adminui.accounts.Accounts;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The two fields with a new password, as sent. */
-record NewPassword(String text, boolean isRepeated) {
+/** A new password as submitted in a form, and whether the confirmation field matched it. */
+record NewPassword(String text, boolean isConfirmed) {
 
-    static NewPassword in(Context ctx) {
+    static NewPassword from(Context ctx) {
         String text = Objects.requireNonNullElse(ctx.formParam("new_password"), "");
         return new NewPassword(text, text.equals(ctx.formParam("new_password_again")));
     }
 
-    /** Returns why it cannot be used, in a sentence. */
-    Optional<String> refusal() {
-        if (text.length() < Accounts.SHORTEST_PASSWORD || text.length() > Accounts.LONGEST_PASSWORD) {
-            return Optional.of("The new password needs " + Accounts.SHORTEST_PASSWORD + " to "
-                    + Accounts.LONGEST_PASSWORD + " characters; this one has " + text.length() + ".");
+    /** Returns an error message for the user, or empty if the password is acceptable. */
+    Optional<String> validate() {
+        if (text.length() < Accounts.MIN_PASSWORD_LENGTH || text.length() > Accounts.MAX_PASSWORD_LENGTH) {
+            return Optional.of("The new password must have " + Accounts.MIN_PASSWORD_LENGTH + " to "
+                    + Accounts.MAX_PASSWORD_LENGTH + " characters; this one has " + text.length() + ".");
         }
-        return isRepeated ? Optional.empty() : Optional.of("The two new passwords differ.");
+        return isConfirmed ? Optional.empty() : Optional.of("The new passwords do not match.");
     }
 
-    /** Keeps the password out of logs. */
+    /** Omits the password, so that it cannot end up in a log. */
     @Override
     public String toString() {
         return "NewPassword";

@@ -1,11 +1,11 @@
 package io.rollcall.adminui.signin;
 
 /**
- * The content of the page that replaces a one-time password.
+ * The view model of the page on which a user replaces a one-time password.
  *
- * @param csrf the session's token
+ * @param csrf the session's CSRF token
  * @param next the page to open afterwards
- * @param shortest the minimum length of a password
- * @param refusal why the last attempt failed; may be empty
+ * @param minPasswordLength the minimum length of a password
+ * @param refusal the reason why the last attempt was refused, or empty if there is no error
  */
-public record PasswordForm(String user, String csrf, String next, int shortest, String refusal) {}
+public record PasswordForm(String user, String csrf, String next, int minPasswordLength, String refusal) {}

@@ -9,7 +9,10 @@ import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.Pages;
 import java.util.Optional;
 
-/** {@code /password}: where a user who signed in with a one-time password chooses their own. Nothing else opens before. */
+/**
+ * Serves {@code /password}, where users replace their one-time password. All other pages are inaccessible until the
+ * password has been replaced.
+ */
 public final class PasswordPage {
 
     static final String PATH = "/password";
@@ -29,7 +32,7 @@ public final class PasswordPage {
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> {
             if (Session.of(ctx).isPasswordDue()) {
-                show(ctx, NextPage.of(ctx.queryParam("next")), "");
+                show(ctx, NextPage.sanitize(ctx.queryParam("next")), "");
             } else {
                 ctx.redirect(AccountPage.PATH, HttpStatus.SEE_OTHER);
             }
@@ -39,15 +42,16 @@ public final class PasswordPage {
 
     private void choose(Context ctx) {
         Session session = Session.of(ctx);
-        String next = NextPage.of(ctx.formParam("next"));
+        String next = NextPage.sanitize(ctx.formParam("next"));
         if (!session.isPasswordDue()) {
             ctx.redirect(AccountPage.PATH, HttpStatus.SEE_OTHER);
             return;
         }
-        NewPassword wanted = NewPassword.in(ctx);
-        Optional<String> refusal = wanted.refusal()
-                .or(() -> accounts.isOneTimePassword(session.user(), wanted.text())
-                        ? Optional.of("This is the one-time password. Choose another.")
+        NewPassword newPassword = NewPassword.from(ctx);
+        Optional<String> refusal = newPassword
+                .validate()
+                .or(() -> accounts.isOneTimePassword(session.user(), newPassword.text())
+                        ? Optional.of("The new password must differ from your one-time password.")
                         : Optional.empty());
         if (refusal.isPresent()) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
@@ -55,17 +59,20 @@ public final class PasswordPage {
             return;
         }
         Account changed = actions.execute(
-                ctx, session.user(), AccountPage.CHANGE, () -> accounts.choosePassword(session.user(), wanted.text()));
+                ctx,
+                session.user(),
+                AccountPage.CHANGE_PASSWORD,
+                () -> accounts.choosePassword(session.user(), newPassword.text()));
         SessionCookie.set(ctx, sessions.begin(changed));
         ctx.redirect(next, HttpStatus.SEE_OTHER);
     }
 
     private void show(Context ctx, String next, String refusal) {
         Session session = Session.of(ctx);
-        pages.plain(
+        pages.renderPlain(
                 ctx,
                 "Choose a password",
                 "password.jte",
-                new PasswordForm(session.user(), session.csrf(), next, Accounts.SHORTEST_PASSWORD, refusal));
+                new PasswordForm(session.user(), session.csrf(), next, Accounts.MIN_PASSWORD_LENGTH, refusal));
     }
 }

@@ -12,13 +12,16 @@ import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token that metrics scrapers must send: {@code metrics-token} in the data directory, generated at the first start.
- * To change it, delete or replace the file and restart. An API token for all namespaces will do as well: where several
- * gateways share their registry, it opens the metrics of each. Thread-safe; the token is never printed.
+ * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. The token is generated at the
+ * first start and stored in the file {@code metrics-token} in the data directory. To change the token, delete or
+ * replace the file and restart the gateway. The token is never logged.
+ *
+ * <p>An API token that has access to all namespaces is also accepted. Unlike the token in the file, an API token works
+ * at every gateway of a gateway cluster. Thread-safe.
  */
 public final class ScrapeToken {
     private static final String FILE = "metrics-token";
-    private static final int SHORTEST = 16;
+    private static final int MIN_LENGTH = 16;
 
     private final byte[] token;
     private final ApiTokens tokens;
@@ -29,34 +32,37 @@ public final class ScrapeToken {
     }
 
     /**
-     * Reads the token, or generates one.
+     * Reads the token from its file, generating the file if it does not exist.
      *
-     * @param dataDir created if missing
-     * @throws IOException if the file cannot be read or written, or holds too short a token
+     * @param dataDir the data directory, which is created if it is missing
+     * @throws IOException if the file cannot be read or written, or the token in it is too short
      */
     public static ScrapeToken open(Path dataDir, ApiTokens tokens, SecureRandom random) throws IOException {
         Path file = Files.createDirectories(dataDir).resolve(FILE);
         if (!Files.exists(file)) {
-            PrivateFiles.write(file, Secrets.fresh(random) + "\n");
+            PrivateFiles.write(file, Secrets.generate(random) + "\n");
         }
         String token = Files.readString(file).strip();
-        if (token.length() < SHORTEST) {
-            throw new IOException(file + ": " + token.length() + " characters (expected: at least " + SHORTEST
-                    + "); delete it and the next start makes another");
+        if (token.length() < MIN_LENGTH) {
+            throw new IOException(file + ": the token has only " + token.length() + " characters (expected: at least "
+                    + MIN_LENGTH + "); delete the file and restart the gateway to generate a new token");
         }
         return new ScrapeToken(token, tokens);
     }
 
-    /** Returns whether the header contains the token, or an API token for all namespaces. */
-    public boolean isSentIn(@Nullable String authorization) {
+    /**
+     * Returns whether the {@code Authorization} header contains either the token from the {@code metrics-token} file or
+     * an API token that has access to all namespaces.
+     */
+    public boolean accepts(@Nullable String authorization) {
         return BearerHeader.token(authorization)
-                .filter(sent ->
-                        MessageDigest.isEqual(token, sent.getBytes(StandardCharsets.UTF_8)) || isForAllNamespaces(sent))
+                .filter(presented -> MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8))
+                        || isForAllNamespaces(presented))
                 .isPresent();
     }
 
-    private boolean isForAllNamespaces(String sent) {
-        return tokens.find(sent)
+    private boolean isForAllNamespaces(String presented) {
+        return tokens.find(presented)
                 .filter(found -> found.access().everywhere() != null)
                 .isPresent();
     }

@@ -4,40 +4,43 @@ import io.javalin.http.Context;
 import io.rollcall.adminui.viewer.Access;
 
 /**
- * One signed-in browser.
+ * The session of one signed-in browser. This record is stored as JSON, so renaming a component changes the stored
+ * format.
  *
- * @param id the fingerprint of the cookie's value, which only the browser has
- * @param csrf the token that every form sends back; 256 random bits
- * @param version of the account, or of the issuer's settings, at sign-in; the session ends when it changes
- * @param isPasswordDue whether the password must be changed before anything else
+ * @param id the SHA-256 hash of the session cookie's value; the gateway does not store the value itself
+ * @param csrf the CSRF token (256 random bits) that every form must submit
+ * @param version the version that the user's account had at sign-in; every change to an account gives it a new version.
+ *     For an OIDC user, this is the hash of the OIDC settings instead. The session becomes invalid when the account's
+ *     version or that hash changes.
+ * @param isPasswordDue whether the user must change a one-time password before doing anything else
  */
 public record Session(String id, String user, String csrf, Access access, String version, boolean isPasswordDue) {
 
     private static final String ATTRIBUTE = "rollcall.session";
 
-    /** Returns the session that {@link Guard} found for this request. */
+    /** Returns the session that {@link AuthFilter} found for this request. */
     static Session of(Context ctx) {
         Session session = ctx.attribute(ATTRIBUTE);
         if (session == null) {
-            throw new IllegalStateException("asked for a session where none is required");
+            throw new IllegalStateException("no session is attached to this request");
         }
         return session;
     }
 
-    /** Returns whether the user signs in with a password of the console. */
+    /** Returns whether the user signs in with a console password instead of through the OIDC provider. */
     boolean hasPassword() {
-        return !user.startsWith(Sessions.ISSUER_PREFIX);
+        return !user.startsWith(Sessions.OIDC_USER_PREFIX);
     }
 
-    static boolean isIn(Context ctx) {
+    static boolean isPresent(Context ctx) {
         return ctx.attribute(ATTRIBUTE) != null;
     }
 
-    void enter(Context ctx) {
+    void attachTo(Context ctx) {
         ctx.attribute(ATTRIBUTE, this);
     }
 
-    /** Keeps both secrets out of logs. */
+    /** Omits the session ID and the CSRF token, so that they cannot end up in a log. */
     @Override
     public String toString() {
         return "Session[" + user + "]";

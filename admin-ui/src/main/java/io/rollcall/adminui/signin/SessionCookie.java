@@ -5,13 +5,16 @@ import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
 import org.jspecify.annotations.Nullable;
 
-/** The cookie that identifies a session; its {@code __Host-} prefix makes browsers refuse one set by another host. */
+/**
+ * The cookie that identifies a session. The {@code __Host-} prefix in the name prevents other hosts from setting the
+ * cookie.
+ */
 final class SessionCookie {
 
     static final String NAME = "__Host-rollcall";
 
     private static final int UNTIL_BROWSER_CLOSES = -1;
-    private static final int NOW = 0;
+    private static final int EXPIRE_IMMEDIATELY = 0;
 
     private SessionCookie() {}
 
@@ -19,13 +22,13 @@ final class SessionCookie {
         return ctx.cookie(NAME);
     }
 
-    /** @param value from {@link Sessions#begin} */
+    /** @param value the cookie value returned by {@link Sessions#begin} */
     static void set(Context ctx, String value) {
         write(ctx, value, UNTIL_BROWSER_CLOSES);
     }
 
     static void clear(Context ctx) {
-        write(ctx, "", NOW);
+        write(ctx, "", EXPIRE_IMMEDIATELY);
     }
 
     private static void write(Context ctx, String value, int maxAge) {

@@ -19,54 +19,62 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of signed-in users: at most 20 of one and 1,000 in all. Each ends after 30 minutes without a user's
- * request, 12 hours after sign-in, and with any change of its account. They outlive a restart. Thread-safe.
+ * Stores the sessions of signed-in users, at most 20 per user and 1,000 in total. A session ends after 30 minutes
+ * without user activity, 12 hours after sign-in, or when its account changes. Sessions survive a restart. Thread-safe.
  *
- * <p>While the store cannot be written, users can still sign in, to see what is wrong; such a session ends with the
- * process.
+ * <p>Users can sign in even while the store is unwritable, so that they can investigate the problem. A session created
+ * during that time exists only in memory and is lost on restart.
  */
 public final class Sessions {
 
-    /** Before the names of users whom the issuer has signed in. */
-    static final String ISSUER_PREFIX = "issuer/";
+    /**
+     * The prefix that distinguishes the names of OIDC users from local account names. Prefixed names are stored in
+     * sessions and in the audit log.
+     */
+    static final String OIDC_USER_PREFIX = "issuer/";
 
-    static final Duration IDLE = Duration.ofMinutes(30);
-    static final Duration LONGEST = Duration.ofHours(12);
+    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(30);
+    static final Duration MAX_LIFETIME = Duration.ofHours(12);
 
-    /** The time of the last request is stored no more often, as each time is a write to the disk. */
-    private static final Duration GRAIN = Duration.ofMinutes(1);
+    /** The minimum time between two updates of a session's last-use time. Each update writes to disk. */
+    private static final Duration TOUCH_INTERVAL = Duration.ofMinutes(1);
 
-    private static final int MOST = 1_000;
+    private static final int MAX_SESSIONS = 1_000;
 
-    /** So that nobody ends other people's sessions by signing in again and again. */
-    private static final int MOST_OF_A_USER = 20;
+    /** The per-user limit prevents one user from evicting the sessions of other users by signing in repeatedly. */
+    private static final int MAX_SESSIONS_PER_USER = 20;
 
-    private final StoredRecords<Stored> sessions;
+    private final StoredRecords<StoredSession> sessions;
     private final Accounts accounts;
-    private final String issuerVersion;
+    private final String oidcVersion;
     private final SecureRandom random;
     private final Clock clock;
 
     /**
-     * @param issuerVersion of the settings of the issuer; empty: no issuer signs users in
-     * @throws IOException if the store cannot be read, or is damaged
+     * @param oidcVersion a hash of the OIDC settings, or empty if OIDC is not configured; OIDC sessions that were
+     *     created with a different hash are invalid
+     * @throws IOException if the store is unreadable or corrupt
      */
-    public Sessions(ConsoleStore store, Accounts accounts, String issuerVersion, SecureRandom random, Clock clock)
+    public Sessions(ConsoleStore store, Accounts accounts, String oidcVersion, SecureRandom random, Clock clock)
             throws IOException {
-        this.sessions = new StoredRecords<>(store, ConsoleStore.Kind.SESSION, Stored.class);
+        this.sessions = new StoredRecords<>(store, ConsoleStore.Kind.SESSION, StoredSession.class);
         this.accounts = accounts;
-        this.issuerVersion = issuerVersion;
+        this.oidcVersion = oidcVersion;
         this.random = random;
         this.clock = clock;
     }
 
-    /** @param used when the user sent the last request, to a minute */
-    private record Stored(Session session, Instant began, Instant used) {}
+    /**
+     * A session with its timestamps. This record is stored as JSON, so renaming a component changes the stored format.
+     *
+     * @param used the time of the user's last request, accurate to one minute
+     */
+    private record StoredSession(Session session, Instant began, Instant used) {}
 
     /**
-     * Begins a session.
+     * Creates a session for an account.
      *
-     * @return the value of its cookie
+     * @return the value of the session cookie
      */
     String begin(Account account) {
         return begin(
@@ -76,89 +84,105 @@ public final class Sessions {
     }
 
     /**
-     * Begins a session of somebody without an account, whom the issuer has signed in.
+     * Creates a session for an OIDC user, who has no console account.
      *
-     * @return the value of its cookie
+     * @return the value of the session cookie
      */
     String begin(String user, Access access) {
-        return begin(user, (id, csrf) -> new Session(id, user, csrf, access, issuerVersion, false));
+        return begin(user, (id, csrf) -> new Session(id, user, csrf, access, oidcVersion, false));
     }
 
     private String begin(String user, BiFunction<String, String, Session> session) {
-        makeRoom(user);
-        String cookie = Secrets.fresh(random);
+        evict(user);
+        String cookie = Secrets.generate(random);
         String id = Secrets.fingerprint(cookie);
         Instant now = clock.instant();
-        sessions.putIfPossible(id, new Stored(session.apply(id, Secrets.fresh(random)), now, now));
+        sessions.putBestEffort(id, new StoredSession(session.apply(id, Secrets.generate(random)), now, now));
         return cookie;
     }
 
-    /** Returns the session of this cookie and restarts its idle time. */
+    /** Returns the session for this cookie and resets its idle timer. */
     Optional<Session> use(@Nullable String cookie) {
-        Optional<Stored> found = find(cookie);
+        Optional<StoredSession> found = find(cookie);
         Instant now = clock.instant();
-        found.filter(stored -> !now.isBefore(stored.used().plus(GRAIN)))
-                .ifPresent(stored -> restartIdleTime(stored, now));
-        return found.map(Stored::session);
+        found.filter(stored -> !now.isBefore(stored.used().plus(TOUCH_INTERVAL)))
+                .ifPresent(stored -> resetIdleTimer(stored, now));
+        return found.map(StoredSession::session);
     }
 
-    /** Not of a session that another request has ended meanwhile, or it would be back. */
-    private synchronized void restartIdleTime(Stored stored, Instant now) {
+    /**
+     * Updates the session's last-use time. Does nothing if a concurrent request has ended the session, because the
+     * update would store the session again and so revive it.
+     */
+    private synchronized void resetIdleTimer(StoredSession stored, Instant now) {
         String id = stored.session().id();
         if (sessions.get(id).isPresent()) {
-            sessions.putIfPossible(id, new Stored(stored.session(), stored.began(), now));
+            sessions.putBestEffort(id, new StoredSession(stored.session(), stored.began(), now));
         }
     }
 
-    /** Returns the session of this cookie without restarting its idle time, for requests that a page makes by itself. */
+    /**
+     * Returns the session for this cookie without resetting its idle timer. Used for requests that an open page sends
+     * automatically.
+     */
     Optional<Session> peek(@Nullable String cookie) {
-        return find(cookie).map(Stored::session);
+        return find(cookie).map(StoredSession::session);
     }
 
-    /** Returns whether the session has not ended. */
-    boolean isLive(Session session) {
-        return sessions.get(session.id()).filter(this::isLive).isPresent();
+    /**
+     * Returns whether the session is still valid. A session becomes invalid when it is ended, when it expires, or when
+     * the user's account changes. An OIDC user's session also becomes invalid when the OIDC settings change.
+     */
+    boolean isValid(Session session) {
+        return sessions.get(session.id()).filter(this::isValid).isPresent();
     }
 
     synchronized void end(Session session) {
-        sessions.removeIfPossible(session.id());
+        sessions.removeBestEffort(session.id());
     }
 
-    private Optional<Stored> find(@Nullable String cookie) {
+    private Optional<StoredSession> find(@Nullable String cookie) {
         return cookie == null
                 ? Optional.empty()
-                : sessions.get(Secrets.fingerprint(cookie)).filter(this::isLive);
+                : sessions.get(Secrets.fingerprint(cookie)).filter(this::isValid);
     }
 
-    private boolean isLive(Stored stored) {
+    private boolean isValid(StoredSession stored) {
         Instant now = clock.instant();
         Session session = stored.session();
-        return now.isBefore(stored.used().plus(IDLE))
-                && now.isBefore(stored.began().plus(LONGEST))
+        return now.isBefore(stored.used().plus(IDLE_TIMEOUT))
+                && now.isBefore(stored.began().plus(MAX_LIFETIME))
                 && version(session.user()).equals(session.version());
     }
 
-    /** An issuer's users have no account; their names have a slash, which no account has. */
+    /**
+     * Returns the version that a session of this user must have to be valid. For an OIDC user, this is the hash of the
+     * OIDC settings. For any other user, it is the current version of the user's account. The two kinds of user cannot
+     * be confused, because an OIDC user's name contains a slash and an account name cannot.
+     */
     private String version(String user) {
-        return user.startsWith(ISSUER_PREFIX)
-                ? issuerVersion
+        return user.startsWith(OIDC_USER_PREFIX)
+                ? oidcVersion
                 : accounts.find(user).map(Account::version).orElse("");
     }
 
-    /** Removes sessions that have ended and, at a limit, the one that was not used for longest. */
-    private synchronized void makeRoom(String user) {
-        sessions.keys(stored -> !isLive(stored)).forEach(sessions::removeIfPossible);
-        makeRoom(stored -> stored.session().user().equals(user), MOST_OF_A_USER);
-        makeRoom(stored -> true, MOST);
+    /**
+     * Frees capacity before a new session is created for {@code user}. Removes all invalid sessions, and evicts the
+     * least recently used session if the per-user or total limit has been reached.
+     */
+    private synchronized void evict(String user) {
+        sessions.keys(stored -> !isValid(stored)).forEach(sessions::removeBestEffort);
+        evict(stored -> stored.session().user().equals(user), MAX_SESSIONS_PER_USER);
+        evict(stored -> true, MAX_SESSIONS);
     }
 
-    private void makeRoom(Predicate<Stored> among, int most) {
-        List<Stored> found = sessions.all().stream().filter(among).toList();
-        if (found.size() >= most) {
+    private void evict(Predicate<StoredSession> filter, int max) {
+        List<StoredSession> found = sessions.all().stream().filter(filter).toList();
+        if (found.size() >= max) {
             found.stream()
-                    .min(Comparator.comparing(Stored::used))
+                    .min(Comparator.comparing(StoredSession::used))
                     .ifPresent(
-                            oldest -> sessions.removeIfPossible(oldest.session().id()));
+                            oldest -> sessions.removeBestEffort(oldest.session().id()));
         }
     }
 }

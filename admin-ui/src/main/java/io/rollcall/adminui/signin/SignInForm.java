@@ -1,11 +1,11 @@
 package io.rollcall.adminui.signin;
 
 /**
- * The content of the sign-in page.
+ * The view model of the sign-in page.
  *
- * @param next the page to open afterwards
- * @param user the name entered before; may be empty
- * @param refusal why the last attempt failed; may be empty
- * @param hasIssuer whether an issuer signs users in, too
+ * @param next the page to open after sign-in
+ * @param user the user name from the previous attempt, or empty if there was none
+ * @param refusal the reason why the last attempt was refused, or empty if there is no error
+ * @param isOidcEnabled whether users can also sign in through an OIDC provider
  */
-public record SignInForm(String next, String user, String refusal, boolean hasIssuer) {}
+public record SignInForm(String next, String user, String refusal, boolean isOidcEnabled) {}

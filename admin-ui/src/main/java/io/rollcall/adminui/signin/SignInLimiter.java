@@ -10,135 +10,151 @@ import java.util.Optional;
  * Slows down password guessing without locking out users who know the password.
  *
  * <pre>
- *  each network (IPv4 address, IPv6 /64): 5 attempts, then 2 s, 4 s, 8 s … 15 min between two
- *   ├─ has signed in before ──► nothing else: no stranger's guesses hold it up
- *   └─ has not              ──► the budgets of all strangers:
- *        its first attempt  ──►   500, and one more each second
- *        after a failure    ──►    50, and one more each other second
- *        none left          ──►   told to wait 30 s; then it has its turn, whatever others do
+ *  Each network (IPv4 address or IPv6 /64) gets 5 attempts, and then waits 2 s, 4 s, 8 s … up to 15 min.
+ *
+ *  A known network is one from which a user has signed in. Only the limit above applies to a known network.
+ *  An unknown network also needs a permit from a token bucket that all unknown networks share:
+ *    for its first attempt      a bucket of 500 permits, refilled at one per second
+ *    after a failed attempt     a bucket of 50 permits, refilled at one every two seconds
+ *  If the bucket is empty, the network must wait 30 s, and is then guaranteed an attempt.
  * </pre>
  *
- * <p>Guesses from many addresses leave the budget of first attempts to an administrator at a new address; exhausting
- * that too delays a new address by 30 seconds. An attempt counts when it begins, so parallel attempts gain nothing.
- * Keeps 10,000 networks for an hour and the last 1,000 that signed in for 30 days, in memory only; after a restart
- * every network is new and the budgets are full. Thread-safe.
+ * <p>Because first attempts have their own bucket, repeated guesses from many addresses do not block an administrator
+ * who signs in from a new address. Even an attacker who empties both buckets can delay that administrator by only 30
+ * seconds. An attempt counts as a failure from the moment it starts, so sending attempts concurrently does not bypass
+ * the limits.
+ *
+ * <p>The limiter remembers the failures of up to 10,000 networks for an hour, and up to 1,000 known networks for 30
+ * days. This state is kept only in memory, so after a restart all networks are unknown and the buckets are full.
+ * Thread-safe.
  */
 final class SignInLimiter {
-    private static final int FREE = 5;
-    private static final Duration LONGEST = Duration.ofMinutes(15);
-    private static final Duration UNTIL_TURN = Duration.ofSeconds(30);
-    private static final Duration REMEMBERED = Duration.ofHours(1);
-    private static final int NETWORKS = 10_000;
-    private static final Duration KNOWN_FOR = Duration.ofDays(30);
-    private static final int KNOWN = 1_000;
+    private static final int FREE_ATTEMPTS = 5;
+    private static final Duration MAX_DELAY = Duration.ofMinutes(15);
+    private static final Duration RESERVATION_DELAY = Duration.ofSeconds(30);
+    private static final Duration FAILURE_RETENTION = Duration.ofHours(1);
+    private static final int MAX_TRACKED_NETWORKS = 10_000;
+    private static final Duration KNOWN_NETWORK_RETENTION = Duration.ofDays(30);
+    private static final int MAX_KNOWN_NETWORKS = 1_000;
 
     private final Ticker ticker;
     private final Cache<String, Failures> failures;
-    private final Cache<String, Long> turns;
-    private final Cache<String, Boolean> known;
-    private final Budget firstAttempts;
-    private final Budget furtherAttempts;
+    private final Cache<String, Long> reservations;
+    private final Cache<String, Boolean> knownNetworks;
+    private final TokenBucket firstAttempts;
+    private final TokenBucket retryAttempts;
 
     SignInLimiter(Ticker ticker) {
         this.ticker = ticker;
-        this.failures = remembering(ticker, NETWORKS, REMEMBERED);
-        this.turns = remembering(ticker, NETWORKS, REMEMBERED);
-        this.known = remembering(ticker, KNOWN, KNOWN_FOR);
-        this.firstAttempts = new Budget(500, Duration.ofSeconds(1), ticker.read());
-        this.furtherAttempts = new Budget(50, Duration.ofSeconds(2), ticker.read());
+        this.failures = newCache(ticker, MAX_TRACKED_NETWORKS, FAILURE_RETENTION);
+        this.reservations = newCache(ticker, MAX_TRACKED_NETWORKS, FAILURE_RETENTION);
+        this.knownNetworks = newCache(ticker, MAX_KNOWN_NETWORKS, KNOWN_NETWORK_RETENTION);
+        this.firstAttempts = new TokenBucket(500, Duration.ofSeconds(1), ticker.read());
+        this.retryAttempts = new TokenBucket(50, Duration.ofSeconds(2), ticker.read());
     }
 
     /**
-     * Counts an attempt, or returns how long to wait before the next.
+     * Checks whether a sign-in attempt is allowed. If so, records the attempt and returns empty. If not, returns how
+     * long the client must wait.
      *
-     * @param network a name from {@code ClientNetwork}, or another key to count attempts for
+     * @param network a key from {@code ClientNetwork}, or any other key by which attempts are counted
      */
     synchronized Optional<Duration> attempt(String network) {
         long now = ticker.read();
-        Failures past = failures.getIfPresent(network);
-        long wait = past == null ? 0 : past.heldUntil() - now;
-        if (wait <= 0 && known.getIfPresent(network) == null) {
-            wait = waitAsStranger(network, past == null ? firstAttempts : furtherAttempts, now);
+        Failures previous = failures.getIfPresent(network);
+        long wait = previous == null ? 0 : previous.blockedUntil() - now;
+        if (wait <= 0 && knownNetworks.getIfPresent(network) == null) {
+            wait = delayForUnknownNetwork(network, previous == null ? firstAttempts : retryAttempts, now);
         }
         if (wait > 0) {
             return Optional.of(Duration.ofNanos(wait));
         }
-        int count = past == null ? 1 : past.count() + 1;
-        failures.put(network, new Failures(count, now + waitAfter(count)));
+        int count = previous == null ? 1 : previous.count() + 1;
+        failures.put(network, new Failures(count, now + delayAfter(count)));
         return Optional.empty();
     }
 
     /**
-     * Returns the wait of an unknown network. After the wait its attempt is guaranteed; otherwise it would depend on
-     * luck.
+     * Returns how many nanoseconds an unknown network (one from which no user has signed in) must wait. A result of
+     * zero or less means no wait. If the shared bucket is empty, the network gets a reservation for one attempt 30
+     * seconds from now. That attempt needs no permit from the bucket, so other networks cannot delay the attempt
+     * further.
      */
-    private long waitAsStranger(String network, Budget budget, long now) {
-        Long turn = turns.getIfPresent(network);
-        if (turn == null && budget.take(now)) {
+    private long delayForUnknownNetwork(String network, TokenBucket bucket, long now) {
+        Long reservedTime = reservations.getIfPresent(network);
+        if (reservedTime == null && bucket.tryAcquire(now)) {
             return 0;
         }
-        if (turn == null) {
-            turns.put(network, now + UNTIL_TURN.toNanos());
-            return UNTIL_TURN.toNanos();
+        if (reservedTime == null) {
+            reservations.put(network, now + RESERVATION_DELAY.toNanos());
+            return RESERVATION_DELAY.toNanos();
         }
-        if (turn <= now) {
-            turns.invalidate(network);
+        if (reservedTime <= now) {
+            reservations.invalidate(network);
         }
-        return turn - now;
+        return reservedTime - now;
     }
 
-    /** Returns whether a user has signed in from there recently. */
+    /** Returns whether a user has signed in from this client network within the last 30 days. */
     boolean isKnown(String network) {
-        return known.getIfPresent(network) != null;
+        return knownNetworks.getIfPresent(network) != null;
     }
 
-    /** Clears the network's failures and marks it as known. */
+    /** Records a successful sign-in, which clears the network's failures and marks the network as known. */
     synchronized void succeeded(String network) {
         failures.invalidate(network);
-        turns.invalidate(network);
-        known.put(network, true);
+        reservations.invalidate(network);
+        knownNetworks.put(network, true);
     }
 
-    /** Takes back an attempt whose password was not checked. */
-    synchronized void takeBack(String network) {
+    /**
+     * Subtracts one from the network's failure count. Every attempt is counted as a failure in advance, so call this
+     * method if the server was too busy to check the password.
+     */
+    synchronized void refund(String network) {
         failures.asMap()
                 .computeIfPresent(
                         network,
-                        (same, past) -> past.count() == 1 ? null : new Failures(past.count() - 1, ticker.read()));
+                        (key, previous) ->
+                                previous.count() == 1 ? null : new Failures(previous.count() - 1, ticker.read()));
     }
 
-    /** Returns the nanoseconds to wait after the count-th failure: 0 for the free ones, then 2 s, 4 s, 8 s … */
-    private static long waitAfter(int count) {
-        if (count < FREE) {
+    /**
+     * Returns the delay in nanoseconds after {@code count} failures. It is 0 below {@link #FREE_ATTEMPTS} failures, and
+     * then 2 s, 4 s, 8 s and so on, up to {@link #MAX_DELAY}.
+     */
+    private static long delayAfter(int count) {
+        if (count < FREE_ATTEMPTS) {
             return 0;
         }
-        long doubled = Duration.ofSeconds(1L << Math.min(count - FREE + 1, 20)).toNanos();
-        return Math.min(doubled, LONGEST.toNanos());
+        long doubled = Duration.ofSeconds(1L << Math.min(count - FREE_ATTEMPTS + 1, 20))
+                .toNanos();
+        return Math.min(doubled, MAX_DELAY.toNanos());
     }
 
-    private static <T> Cache<String, T> remembering(Ticker ticker, int most, Duration time) {
+    private static <T> Cache<String, T> newCache(Ticker ticker, int maxSize, Duration retention) {
         return Caffeine.newBuilder()
                 .ticker(ticker)
-                .maximumSize(most)
-                .expireAfterWrite(time)
+                .maximumSize(maxSize)
+                .expireAfterWrite(retention)
                 .build();
     }
 
-    private record Failures(int count, long heldUntil) {}
+    private record Failures(int count, long blockedUntil) {}
 
-    /** A token bucket: a burst, then one per interval. */
-    private static final class Budget {
+    /** A token bucket that allows an initial burst and then one attempt per interval. */
+    private static final class TokenBucket {
         private final long size;
         private final long interval;
         private long emptyUntil;
 
-        Budget(int attempts, Duration interval, long now) {
+        TokenBucket(int attempts, Duration interval, long now) {
             this.size = attempts * interval.toNanos();
             this.interval = interval.toNanos();
             this.emptyUntil = now - size;
         }
 
-        boolean take(long now) {
+        boolean tryAcquire(long now) {
             emptyUntil = Math.max(emptyUntil, now - size);
             if (now - emptyUntil < interval) {
                 return false;

@@ -1,6 +1,6 @@
 /**
- * Authentication of browser users: the administrator's password, sign-in with its limiter, sessions, and the guard of
- * every request.
+ * Authenticates console users and API clients. Contains the sign-in and password pages, sign-in rate limiting,
+ * sessions, and the filter that checks every request.
  */
 @NullMarked
 package io.rollcall.adminui.signin;

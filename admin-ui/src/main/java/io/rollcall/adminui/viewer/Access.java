@@ -13,35 +13,38 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody may do, and where.
+ * The roles that a user or API token holds, globally or in individual namespaces. This record is stored as JSON, so
+ * renaming a component changes the stored format. The following is an example of one user's roles:
  *
  * <pre>
- *   everywhere  none              sees alpha and beta, acts on nodes of alpha alone;
- *   namespaces  alpha  operator   every other namespace does not exist for them
- *               beta   viewer
+ *   everywhere = null
+ *   namespaces = {alpha: OPERATOR, beta: VIEWER}
  * </pre>
  *
- * @param everywhere the role in all namespaces, later ones included, and for the gateway itself; null: none
- * @param namespaces the role in single namespaces, by their names; they need not exist yet
+ * <p>This user can view alpha and beta, but can make changes only in alpha. All other namespaces appear not to exist.
+ *
+ * @param everywhere the role in all current and future namespaces and for the gateway itself, or null if there is none
+ * @param namespaces the roles in individual namespaces, keyed by name; the namespaces need not exist yet
  */
 public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespaces) {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-    private static final int MOST = 1_000;
+    private static final int MAX_NAMESPACES = 1_000;
 
     public Access {
-        if (namespaces.size() > MOST) {
+        if (namespaces.size() > MAX_NAMESPACES) {
             throw new IllegalArgumentException(
-                    "namespaces: " + namespaces.size() + " (expected: at most " + MOST + ")");
+                    "too many namespaces: " + namespaces.size() + " (expected: at most " + MAX_NAMESPACES + ")");
         }
-        namespaces.keySet().forEach(Access::requireName);
+        namespaces.keySet().forEach(Access::requireValidName);
         namespaces = Collections.unmodifiableSortedMap(new TreeMap<>(namespaces));
     }
 
-    private static void requireName(String name) {
+    private static void requireValidName(String name) {
         if (name.equals(ConsoleBackend.GATEWAY)) {
-            throw new IllegalArgumentException("namespace: '" + name + "' stands for the gateway itself (expected: a"
-                    + " namespace's name, or access to all namespaces)");
+            throw new IllegalArgumentException(
+                    "namespace: '" + name + "' is reserved for the gateway itself; enter another namespace,"
+                            + " or grant access to all namespaces");
         }
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
@@ -49,71 +52,77 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
         }
     }
 
-    /** A role in all namespaces. */
+    /** Creates an instance that grants the given role in all namespaces. */
     public static Access everywhere(Role role) {
         return new Access(role, new TreeMap<>());
     }
 
-    /** A role in these namespaces alone. */
+    /** Creates an instance that grants the given role in only these namespaces. */
     public static Access in(Collection<String> namespaces, Role role) {
         return new Access(
                 null,
                 new TreeMap<>(namespaces.stream().distinct().collect(Collectors.toMap(name -> name, name -> role))));
     }
 
-    /** Returns what either of the two allows. */
-    public Access or(Access other) {
-        SortedMap<String, Role> both = new TreeMap<>(namespaces);
-        other.namespaces.forEach((name, role) -> both.merge(name, role, Role::higher));
-        return new Access(higher(everywhere, other.everywhere), both);
+    /** Combines this instance with another. In each namespace, the result has the higher of the two roles. */
+    public Access union(Access other) {
+        SortedMap<String, Role> merged = new TreeMap<>(namespaces);
+        other.namespaces.forEach((name, role) -> merged.merge(name, role, Role::higher));
+        return new Access(higher(everywhere, other.everywhere), merged);
     }
 
-    private static @Nullable Role higher(@Nullable Role one, @Nullable Role other) {
-        if (one == null) {
+    private static @Nullable Role higher(@Nullable Role first, @Nullable Role other) {
+        if (first == null) {
             return other;
         }
-        return other == null ? one : one.higher(other);
+        return other == null ? first : first.higher(other);
     }
 
-    /** Returns whether this namespace is visible; {@code ConsoleBackend.GATEWAY}: the gateway's own state. */
-    public boolean sees(String namespace) {
+    /**
+     * Returns whether these roles allow viewing the namespace. To check access to gateway-wide data, which belongs to
+     * no namespace, pass {@code ConsoleBackend.GATEWAY}.
+     */
+    public boolean canView(String namespace) {
         return allows(Role.VIEWER, namespace);
     }
 
-    /** Returns whether all namespaces are visible, and the gateway's own state. */
-    public boolean seesAll() {
-        return sees(ConsoleBackend.GATEWAY);
+    /** Returns whether these roles allow viewing all namespaces and the gateway-wide data. */
+    public boolean canViewAll() {
+        return canView(ConsoleBackend.GATEWAY);
     }
 
-    /** Returns whether an action that needs this role is allowed in this namespace. */
-    public boolean allows(Role needed, String namespace) {
-        return includes(everywhere, needed) || includes(namespaces.get(namespace), needed);
+    /** Returns whether the user has the {@code required} role, or a higher role, in the given namespace. */
+    public boolean allows(Role required, String namespace) {
+        return includes(everywhere, required) || includes(namespaces.get(namespace), required);
     }
 
-    private static boolean includes(@Nullable Role role, Role needed) {
-        return role != null && role.includes(needed);
+    private static boolean includes(@Nullable Role role, Role required) {
+        return role != null && role.includes(required);
     }
 
-    /** Returns whether the role administrator is held in any namespace. */
+    /** Returns whether the user has the administrator role in at least one namespace. */
     public boolean isAdministrator() {
         return everywhere == Role.ADMINISTRATOR || namespaces.containsValue(Role.ADMINISTRATOR);
     }
 
-    /** Returns whether quotas may be changed: they divide up the gateway among its tenants. */
-    public boolean changesQuotas() {
+    /**
+     * Returns whether quotas may be changed. This requires the administrator role in all namespaces, because quotas
+     * divide the gateway's capacity among tenants.
+     */
+    public boolean canChangeQuotas() {
         return allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
     }
 
     /** Returns whether accounts and API tokens may be managed. */
-    public boolean managesAccounts() {
+    public boolean canManageAccounts() {
         return everywhere == Role.ADMINISTRATOR;
     }
 
-    /** Returns it in words, such as {@code operator of alpha, beta}. */
-    public String words() {
-        Stream<String> all = Stream.ofNullable(everywhere).map(role -> role.word() + " of all namespaces");
+    /** Returns a human-readable description, such as {@code operator of alpha, beta}. */
+    public String describe() {
+        Stream<String> all = Stream.ofNullable(everywhere).map(role -> role.label() + " of all namespaces");
         Stream<String> named = new TreeSet<>(namespaces.values())
-                .descendingSet().stream().map(role -> role.word() + " of " + names(role));
+                .descendingSet().stream().map(role -> role.label() + " of " + names(role));
         return Stream.concat(all, named).collect(Collectors.joining("; "));
     }
 

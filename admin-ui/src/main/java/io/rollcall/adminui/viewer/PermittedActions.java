@@ -3,7 +3,9 @@ package io.rollcall.adminui.viewer;
 import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleBackend;
 
-/** The changes that {@link PermittedBackend} makes: those for which the viewer has the role. */
+/**
+ * Wraps {@link ConsoleActions} so that each action is refused unless the user has the required role in the namespace.
+ */
 final class PermittedActions implements ConsoleActions {
     private final ConsoleActions gateway;
     private final Access access;
@@ -14,24 +16,29 @@ final class PermittedActions implements ConsoleActions {
     }
 
     @Override
-    public void removeNode(Actor by, String namespace, int node) throws ActionRefusedException {
+    public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
         require(access, Role.OPERATOR, namespace);
-        gateway.removeNode(by, namespace, node);
+        gateway.removeNode(actor, namespace, node);
     }
 
     @Override
-    public void resetBootstrap(Actor by, String namespace, long epoch, boolean force, String because)
+    public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
             throws ActionRefusedException {
         require(access, Role.OPERATOR, namespace);
-        gateway.resetBootstrap(by, namespace, epoch, force, because);
+        gateway.resetBootstrap(actor, namespace, epoch, force, reason);
     }
 
-    /** @param namespace {@link ConsoleBackend#GATEWAY}: the role is needed in all namespaces */
+    /**
+     * Refuses the action unless {@code access} includes the role.
+     *
+     * @param namespace the namespace in which the role is required, or {@link ConsoleBackend#GATEWAY} if the role is
+     *     required in all namespaces
+     */
     static void require(Access access, Role role, String namespace) throws ActionRefusedException {
         if (!access.allows(role, namespace)) {
             String where = namespace.equals(ConsoleBackend.GATEWAY) ? "all namespaces" : namespace;
             throw new ActionRefusedException(
-                    "Nothing was changed: this needs the role " + role.word() + " in " + where + ".");
+                    "Nothing was changed: this action requires the " + role.label() + " role in " + where + ".");
         }
     }
 }

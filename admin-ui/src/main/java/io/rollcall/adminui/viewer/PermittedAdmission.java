@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The decisions of {@link PermittedBackend} about who and how much is admitted. A tenant's own administrator blocks its
- * certificates, but must not raise what the gateway's operator allows it.
+ * Wraps {@link ConsoleAdmission} to enforce the user's roles. A tenant's administrator may block that tenant's
+ * certificates, but only an administrator of all namespaces may change quotas.
  */
 final class PermittedAdmission implements ConsoleAdmission {
     private final ConsoleAdmission gateway;
@@ -23,15 +23,15 @@ final class PermittedAdmission implements ConsoleAdmission {
     @Override
     public List<CertificateBlock> blocks() {
         return gateway.blocks().stream()
-                .filter(block -> access.sees(block.certificate().namespace()))
+                .filter(block -> access.canView(block.certificate().namespace()))
                 .toList();
     }
 
     @Override
-    public void block(Actor by, MemberCertificate certificate, String because)
+    public void block(Actor actor, MemberCertificate certificate, String reason)
             throws IOException, ActionRefusedException {
         PermittedActions.require(access, Role.ADMINISTRATOR, certificate.namespace());
-        gateway.block(by, certificate, because);
+        gateway.block(actor, certificate, reason);
     }
 
     @Override
@@ -41,10 +41,10 @@ final class PermittedAdmission implements ConsoleAdmission {
     }
 
     @Override
-    public void changeQuota(Actor by, String namespace, String quota, String value, String because)
+    public void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
             throws IOException, ActionRefusedException {
         PermittedActions.require(access, Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
-        gateway.changeQuota(by, namespace, quota, value, because);
+        gateway.changeQuota(actor, namespace, quota, value, reason);
     }
 
     @Override

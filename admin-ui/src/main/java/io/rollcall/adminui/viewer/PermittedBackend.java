@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The gateway as far as one viewer may see it. A namespace that they may not see is absent, as if it did not exist.
+ * A restricted view of the gateway for one user or API token. Namespaces that the user or token may not access appear
+ * not to exist.
  *
- * <p>Every method of {@link ConsoleBackend} must be overridden here, default methods too, and those of its parts in
- * {@link PermittedOverview}, {@link PermittedReports}, {@link PermittedActions} and {@link PermittedAdmission}; a test
- * checks it. Return only what {@link Access#sees} admits; for an action, ask {@link Access#allows} first.
+ * <p>This class must override every method of {@link ConsoleBackend}, including default methods.
+ * {@link PermittedOverview}, {@link PermittedReports}, {@link PermittedActions} and {@link PermittedAdmission} must
+ * likewise override every method of their interfaces. A test enforces this rule. A query must filter its result with
+ * {@link Access#canView}, and an action must first check {@link Access#allows}.
  */
 final class PermittedBackend implements ConsoleBackend {
 
@@ -26,31 +28,39 @@ final class PermittedBackend implements ConsoleBackend {
         this.access = access;
     }
 
-    /** Its issues may name any namespace, so only those who see all get them. */
+    /**
+     * Gateway-wide issues may mention any namespace, so they are omitted unless the user has access to all
+     * namespaces.
+     */
     @Override
     public GatewayView gateway() {
-        GatewayView all = gateway.gateway();
-        return access.seesAll()
-                ? all
+        GatewayView view = gateway.gateway();
+        return access.canViewAll()
+                ? view
                 : new GatewayView(
-                        all.version(), all.address(), all.console(), all.startedAt(), all.uptime(), List.of());
+                        view.version(),
+                        view.address(),
+                        view.consoleAddress(),
+                        view.startedAt(),
+                        view.uptime(),
+                        List.of());
     }
 
     @Override
     public List<NamespaceSummary> namespaces() {
         return gateway.namespaces().stream()
-                .filter(one -> access.sees(one.name()))
+                .filter(summary -> access.canView(summary.name()))
                 .toList();
     }
 
     @Override
     public Optional<NamespaceSummary> summary(String name) {
-        return access.sees(name) ? gateway.summary(name) : Optional.empty();
+        return access.canView(name) ? gateway.summary(name) : Optional.empty();
     }
 
     @Override
     public Optional<NamespaceDetail> namespace(String name) {
-        return access.sees(name) ? gateway.namespace(name) : Optional.empty();
+        return access.canView(name) ? gateway.namespace(name) : Optional.empty();
     }
 
     @Override
@@ -73,10 +83,13 @@ final class PermittedBackend implements ConsoleBackend {
         return new PermittedAdmission(gateway.admission(), access);
     }
 
-    /** They are of all namespaces together: empty for those who do not see all. */
+    /**
+     * The metrics cover all namespaces, so this method returns an empty string unless the user has access to all
+     * namespaces.
+     */
     @Override
     public String metrics() {
-        return access.seesAll() ? gateway.metrics() : "";
+        return access.canViewAll() ? gateway.metrics() : "";
     }
 
     @Override
@@ -92,7 +105,7 @@ final class PermittedBackend implements ConsoleBackend {
     @Override
     public Subscription onChange(Consumer<String> listener) {
         return gateway.onChange(name -> {
-            if (access.sees(name)) {
+            if (access.canView(name)) {
                 listener.accept(name);
             }
         });

@@ -7,7 +7,10 @@ import io.rollcall.adminui.OverviewBackend;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What {@link PermittedBackend} returns of the last hour, and of many nodes at once. */
+/**
+ * Wraps {@link OverviewBackend} so that it returns chart history and node states only for the namespaces that the user
+ * may see.
+ */
 final class PermittedOverview implements OverviewBackend {
     private final OverviewBackend gateway;
     private final Access access;
@@ -19,23 +22,28 @@ final class PermittedOverview implements OverviewBackend {
 
     @Override
     public Optional<NodeCells> cells(String namespace, int nodesPerCell) {
-        return access.sees(namespace) ? gateway.cells(namespace, nodesPerCell) : Optional.empty();
+        return access.canView(namespace) ? gateway.cells(namespace, nodesPerCell) : Optional.empty();
     }
 
     @Override
     public Optional<NamespaceHistory> history(String namespace) {
-        return access.sees(namespace) ? gateway.history(namespace) : Optional.empty();
+        return access.canView(namespace) ? gateway.history(namespace) : Optional.empty();
     }
 
-    /** How much is kept tells how many namespaces there are, so it is 0 for those who do not see all. */
+    /**
+     * Reports {@link GatewayHistory#bytes} and {@link GatewayHistory#excludedNamespaces} as 0 unless the user has
+     * access to all namespaces. These two values would reveal how many namespaces exist.
+     */
     @Override
     public GatewayHistory gatewayHistory() {
-        GatewayHistory all = gateway.gatewayHistory();
-        return access.seesAll() ? all : new GatewayHistory(all.interval(), all.handlingMicros(), 0, all.mostBytes(), 0);
+        GatewayHistory history = gateway.gatewayHistory();
+        return access.canViewAll()
+                ? history
+                : new GatewayHistory(history.interval(), history.latencyMicros(), 0, history.maxBytes(), 0);
     }
 
     @Override
-    public Instant certificateEnd() {
-        return gateway.certificateEnd();
+    public Instant certificateExpiry() {
+        return gateway.certificateExpiry();
     }
 }

@@ -5,7 +5,7 @@ import io.rollcall.adminui.EventQuery;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@link PermittedBackend} returns of nodes, quotas, credentials and events. */
+/** Wraps {@link ConsoleReports} so that it returns reports only for the namespaces that the user may see. */
 final class PermittedReports implements ConsoleReports {
     private final ConsoleReports gateway;
     private final Access access;
@@ -16,60 +16,76 @@ final class PermittedReports implements ConsoleReports {
     }
 
     @Override
-    public List<QuotaUse> quotas(String namespace) {
-        return access.sees(namespace) ? gateway.quotas(namespace) : List.of();
+    public List<QuotaReport> quotas(String namespace) {
+        return access.canView(namespace) ? gateway.quotas(namespace) : List.of();
     }
 
     @Override
     public Optional<NodeReport> node(String namespace, int id) {
-        return access.sees(namespace) ? gateway.node(namespace, id) : Optional.empty();
+        return access.canView(namespace) ? gateway.node(namespace, id) : Optional.empty();
     }
 
     @Override
-    public JoinReport joining(String namespace, int id) {
-        return access.sees(namespace)
-                ? gateway.joining(namespace, id)
+    public JoinReport joinReport(String namespace, int id) {
+        return access.canView(namespace)
+                ? gateway.joinReport(namespace, id)
                 : new JoinReport(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** An event of no namespace may name any, and what strangers claim, so only those who see all get it. */
+    /**
+     * Returns the events of the user's namespaces. Events without a namespace may mention any tenant or contain an
+     * unverified caller identity, so only users with access to all namespaces can see them.
+     */
     @Override
     public EventPage events(EventQuery query) {
-        if (access.seesAll()) {
+        if (access.canViewAll()) {
             return gateway.events(query);
         }
         EventPage page = gateway.events(query.within(access.namespaces().keySet()));
         return new EventPage(
-                page.events().stream().map(GatewayEvent::withoutUsersAddress).toList(), page.hasOlder(), page.since());
+                page.events().stream()
+                        .map(GatewayEvent::withoutConsoleUserAddress)
+                        .toList(),
+                page.hasOlder(),
+                page.since());
     }
 
-    /** They are of all namespaces together: empty for those who do not see all. */
+    /**
+     * Returns empty unless the user has access to all namespaces. All tenants share the audit log, so the range of
+     * lines that passed verification would reveal how active other tenants are.
+     */
     @Override
-    public Optional<CheckedLines> checkedLines() {
-        return access.seesAll() ? gateway.checkedLines() : Optional.empty();
+    public Optional<VerifiedLines> verifiedLines() {
+        return access.canViewAll() ? gateway.verifiedLines() : Optional.empty();
     }
 
     @Override
-    public List<CredentialLife> credentials() {
+    public List<CertificateValidity> credentials() {
         return gateway.credentials().stream()
-                .filter(one -> access.seesAll() || access.sees(one.namespace()))
+                .filter(credential -> access.canViewAll() || access.canView(credential.namespace()))
                 .toList();
     }
 
-    /** They belong to no namespace, and tell of none. */
+    /**
+     * Every user may see the state of the gateway cluster, because that state reveals nothing about any individual
+     * namespace.
+     */
     @Override
-    public SharedStore sharedStore() {
-        return gateway.sharedStore();
+    public GatewayClusterView gatewayCluster() {
+        return gateway.gatewayCluster();
     }
 
     @Override
-    public MeshReport mesh(String namespace) {
-        return access.sees(namespace) ? gateway.mesh(namespace) : MeshReport.NOTHING;
+    public XdsReport xds(String namespace) {
+        return access.canView(namespace) ? gateway.xds(namespace) : XdsReport.EMPTY;
     }
 
-    /** They are of all namespaces together: empty for those who do not see all. */
+    /**
+     * The refusal counts are totals over all namespaces, so the list is empty unless the user has access to all
+     * namespaces.
+     */
     @Override
     public List<RefusalCount> refusals() {
-        return access.seesAll() ? gateway.refusals() : List.of();
+        return access.canViewAll() ? gateway.refusals() : List.of();
     }
 }

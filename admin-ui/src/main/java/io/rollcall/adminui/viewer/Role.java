@@ -2,20 +2,20 @@ package io.rollcall.adminui.viewer;
 
 import java.util.Locale;
 
-/** What a user may do; each role includes those before it. */
+/** A console role. Each role includes the permissions of the roles declared before it. */
 public enum Role {
-    /** Sees everything in its namespaces, and changes nothing. */
+    /** Can view everything in the namespaces in which the role is granted, but cannot change anything. */
     VIEWER,
-    /** Also acts on nodes and clusters. */
+    /** Has the permissions of a viewer, and can also remove nodes and reset a namespace's bootstrap state. */
     OPERATOR,
     /**
-     * Also blocks certificates. With access to all namespaces: also changes quotas, and manages accounts and API
-     * tokens.
+     * Has the permissions of an operator, and can also block certificates. An administrator of all namespaces can
+     * additionally change quotas and manage accounts and API tokens.
      */
     ADMINISTRATOR;
 
-    /** Returns the word for people and forms, such as {@code viewer}. */
-    public String word() {
+    /** Returns the name used in pages and forms, such as {@code viewer}. */
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 

@@ -6,48 +6,52 @@ import io.rollcall.adminui.ConsoleBackend;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who sent a request: a signed-in user, or a program with an API token. Pages read the gateway through its
- * {@link #backend}, which contains only what this viewer may see.
+ * The authenticated caller: a signed-in user, or a program with an API token. Page handlers read the gateway's state
+ * through {@link #backend}, which exposes only the data that this viewer may see.
  *
  * <pre>
  *   routes.get("/namespaces/{name}", ctx -&gt; show(Viewer.of(ctx).backend().namespace(ctx.pathParam("name"))));
  * </pre>
  *
- * @param name for the audit log
- * @param backend the gateway as this viewer sees it
- * @param isLive false once the session or token has ended; streams end with it
+ * @param name the name recorded in the audit log
+ * @param backend the view of the gateway that is restricted to this viewer's access
+ * @param isValid returns whether the session or API token is still valid; the viewer's event streams are closed once
+ *     this supplier returns false
  */
-public record Viewer(String name, Access access, ConsoleBackend backend, BooleanSupplier isLive) {
+public record Viewer(String name, Access access, ConsoleBackend backend, BooleanSupplier isValid) {
 
     private static final String ATTRIBUTE = "rollcall.viewer";
 
-    /** Returns a viewer of this gateway, limited to this access. */
-    public static Viewer of(String name, Access access, ConsoleBackend gateway, BooleanSupplier isLive) {
-        return new Viewer(name, access, new PermittedBackend(gateway, access), isLive);
+    /**
+     * Creates a viewer for the named user or API client. The viewer's backend wraps {@code gateway} and exposes only
+     * the data and actions that {@code access} permits.
+     */
+    public static Viewer of(String name, Access access, ConsoleBackend gateway, BooleanSupplier isValid) {
+        return new Viewer(name, access, new PermittedBackend(gateway, access), isValid);
     }
 
     /**
-     * Returns the viewer of this request.
+     * Returns the authenticated user or API client that sent this request.
      *
-     * @throws IllegalStateException on paths that need no sign-in
+     * @throws IllegalStateException if the request has no viewer, as on paths that do not require sign-in
      */
     public static Viewer of(Context ctx) {
         Viewer viewer = ctx.attribute(ATTRIBUTE);
         if (viewer == null) {
-            throw new IllegalStateException("asked for a viewer where none is required");
+            throw new IllegalStateException("no authenticated user or API client is attached to this request");
         }
         return viewer;
     }
 
-    /** Sets this viewer for the rest of the request. */
-    public void enter(Context ctx) {
+    /** Attaches this viewer to the request. */
+    public void attachTo(Context ctx) {
         ctx.attribute(ATTRIBUTE, this);
     }
 
-    /** Refuses the request with 403 unless this viewer manages accounts. */
+    /** Refuses the request with 403 unless this viewer can manage accounts. */
     public void requireAccountManager() {
-        if (!access.managesAccounts()) {
-            throw new ForbiddenResponse("Only administrators of all namespaces manage accounts and API tokens.");
+        if (!access.canManageAccounts()) {
+            throw new ForbiddenResponse("Only administrators of all namespaces can manage accounts and API tokens.");
         }
     }
 }

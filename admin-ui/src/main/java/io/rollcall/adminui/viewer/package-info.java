@@ -1,4 +1,4 @@
-/** Who looks at the console, and how much of the gateway they see. */
+/** Authorization for the console: roles, and views of the gateway that are restricted to what a user may access. */
 @NullMarked
 package io.rollcall.adminui.viewer;
 

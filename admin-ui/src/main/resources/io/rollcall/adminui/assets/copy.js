@@ -1,26 +1,31 @@
-// Copy buttons: <button data-copy="text">Copy</button>. One listener for all, since refreshed pages have other buttons.
-const TOLD_MS = 1_500;
-let told; // the text that was copied just now, and what its buttons say
+// Implements copy buttons: <button data-copy="text">Copy</button>. One listener on the document handles all buttons,
+// because a live update replaces the button elements and would discard their listeners.
+const FEEDBACK_MS = 1_500;
+let feedback; // The most recent copy, as { text, label }. Every button that copies this text briefly shows the label.
 
 document.addEventListener('click', async (event) => {
   const button = event.target.closest('[data-copy]');
   if (!button) return;
   const text = button.dataset.copy;
-  const now = { text, label: (await copy(text)) ? 'Copied' : 'Press Ctrl+C' };
-  told = now;
-  label(text, now.label);
+  const current = { text, label: (await copy(text)) ? 'Copied' : 'Press Ctrl+C' };
+  feedback = current;
+  label(text, current.label);
   setTimeout(() => {
-    label(text, 'Copy');
-    if (told === now) told = undefined;
-  }, TOLD_MS);
+    label(text);
+    if (feedback === current) feedback = undefined;
+  }, FEEDBACK_MS);
 });
 document.addEventListener('refreshed', () => {
-  if (told) label(told.text, told.label);
+  if (feedback) label(feedback.text, feedback.label);
 });
 
-function label(text, words) {
+// Shows a temporary caption, such as "Copied", on every button that copies the given text. If the caption is omitted,
+// restores the original labels.
+function label(text, caption) {
   for (const button of document.querySelectorAll('[data-copy]')) {
-    if (button.dataset.copy === text) button.textContent = words;
+    if (button.dataset.copy !== text) continue;
+    button.dataset.label ??= button.textContent;
+    button.textContent = caption ?? button.dataset.label;
   }
 }
 
@@ -29,7 +34,8 @@ async function copy(text) {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    // Not allowed, as in an unfocused window or by policy: the older way, and failing that the text stays selected.
+    // The Clipboard API can be denied by policy or in an unfocused window. Fall back to execCommand. If that fails
+    // too, the text stays selected so that the user can copy it.
     return copySelected(text);
   }
 }

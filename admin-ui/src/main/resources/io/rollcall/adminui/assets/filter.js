@@ -1,14 +1,14 @@
-// Applies a filter while it is typed: <form data-filter>. The filter lives in the address, and the server does the rest;
-// without this module the form is sent by its button.
-const PAUSE_MS = 250;
+// Applies a <form data-filter> while the user types. The filter is stored in the URL and evaluated by the server.
+// Without JavaScript, the form is submitted with its button.
+const DEBOUNCE_MS = 250;
 let pending;
 
 document.addEventListener('input', (event) => {
   const field = event.target;
   if (!field.closest('form[data-filter]')) return;
   clearTimeout(pending);
-  // Looked up later: a refresh in between puts the field into another form.
-  pending = setTimeout(() => apply(field.form), PAUSE_MS);
+  // Read field.form only when the timer fires, because a live update may replace the form while keeping the field.
+  pending = setTimeout(() => apply(field.form), DEBOUNCE_MS);
 });
 document.addEventListener('submit', (event) => {
   if (!event.target.matches('form[data-filter]')) return;
@@ -17,18 +17,18 @@ document.addEventListener('submit', (event) => {
   apply(event.target);
 });
 
-// What was typed before this module ran.
+// Apply any input that was entered before this module loaded.
 for (const form of document.querySelectorAll('form[data-filter]')) {
   if ([...form.elements].some((field) => field.defaultValue !== undefined && field.value !== field.defaultValue)) apply(form);
 }
 
 function apply(form) {
-  const asked = new URLSearchParams();
+  const parameters = new URLSearchParams();
   for (const [name, value] of new FormData(form)) {
-    if (value) asked.append(name, value);
+    if (value) parameters.append(name, value);
   }
-  const query = asked.toString();
-  const address = location.pathname + (query ? `?${query}` : '');
-  history.replaceState(history.state, '', address);
+  const query = parameters.toString();
+  const url = location.pathname + (query ? `?${query}` : '');
+  history.replaceState(history.state, '', url);
   document.dispatchEvent(new Event('filtered'));
 }

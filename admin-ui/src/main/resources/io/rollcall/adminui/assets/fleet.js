@@ -1,16 +1,16 @@
-// Draws the fleet map from the JSON in #fleet-cells (see FleetMap): a canvas for each namespace, whose cells are copies
-// of a few sprites. Thousands of elements or paths would take seconds.
+// Draws the fleet map, a grid with one cell per node, from the JSON in #fleet-cells (see FleetMap.java). Each namespace
+// is drawn on a canvas from a few cached sprites, because thousands of DOM elements would take seconds to render.
 const STATES = { a: 'active', s: 'suspected', f: 'failed' };
 
 const number = (value) => value.toLocaleString('en').replaceAll(',', '\u202f');
 
-const groups = new Map(); // by namespace: its element, canvas, cells, and where they are
-let drawn = ''; // the JSON
-let size = 12; // of a cell, in pixels
+const groups = new Map(); // Maps a namespace's name to its DOM element, canvas, cells and cell positions.
+let drawnJson = ''; // The JSON text from which the map was most recently drawn.
+let size = 12; // The size of a cell, in pixels.
 let sprites = new Map();
-const rowHeight = () => Math.round(size * 0.87); // whole pixels, or some rows would stand apart
+const rowHeight = () => Math.round(size * 0.87); // Round to whole pixels, so that the rows are evenly spaced.
 
-// "A4+3f" → [{ id: 1, letter: 'A' }, …]. Ids are missing when there are too many gaps between them.
+// Decodes "A4+3f" to [{ id: 1, letter: 'A' }, …]. The ids are meaningful only if hasIds is true in the JSON.
 function decode(text) {
   const cells = [];
   let id = 0;
@@ -21,7 +21,8 @@ function decode(text) {
   return cells;
 }
 
-// A node keeps its place while others come and go: where most ids are in use, the others leave a gap.
+// Assigns each cell a position in the grid. If the node ids are nearly consecutive, unused ids are left as gaps, so
+// that a node keeps its position when other nodes join or leave.
 function place(cells, hasIds) {
   const first = cells[0].id;
   const span = cells.at(-1).id - first + 1;
@@ -31,66 +32,66 @@ function place(cells, hasIds) {
   return places;
 }
 
-function words(name, cells, perCell) {
+function describe(name, cells, perCell) {
   const parts = Object.entries(STATES)
     .map(([letter, state]) => [cells.filter((cell) => cell.letter.toLowerCase() === letter).length, state])
     .filter(([count]) => count > 0)
     .map(([count, state]) => `${count} ${state}`);
   const leader = cells.find((cell) => cell.letter !== cell.letter.toLowerCase());
-  return `${perCell > 1 ? `cells of ${perCell} nodes: ` : ''}${parts.join(', ')}; ${leader ? 'with a leader' : 'no leader'}`;
+  return `${perCell > 1 ? `cells of ${perCell} nodes: ` : ''}${parts.join(', ')}; ${leader ? 'has a leader' : 'no leader'}`;
 }
 
-function colour(state) {
+function color(state) {
   return getComputedStyle(document.querySelector(`#fleet-legend [data-state="${state}"] svg`)).color;
 }
 
-function hexagon(context, centre, radius) {
+function hexagon(context, center, radius) {
   context.beginPath();
   for (let i = 0; i < 6; i++) {
     const angle = Math.PI / 6 + (i * Math.PI) / 3;
-    context.lineTo(centre + radius * Math.cos(angle), centre + radius * Math.sin(angle));
+    context.lineTo(center + radius * Math.cos(angle), center + radius * Math.sin(angle));
   }
   context.closePath();
 }
 
 function sprite(letter) {
-  const known = sprites.get(letter);
-  if (known) return known;
+  const cached = sprites.get(letter);
+  if (cached) return cached;
   const scale = devicePixelRatio;
   const canvas = document.createElement('canvas');
   canvas.width = canvas.height = Math.ceil(size * scale);
   const context = canvas.getContext('2d');
   context.scale(scale, scale);
-  const centre = size / 2;
+  const center = size / 2;
   const radius = size * 0.52;
   const state = STATES[letter.toLowerCase()];
   const isLeader = letter !== letter.toLowerCase();
   if (letter === ' ') {
     context.fillStyle = getComputedStyle(document.getElementById('fleet')).borderTopColor;
-    context.fillRect(centre - 1, centre - 1, 2, 2);
+    context.fillRect(center - 1, center - 1, 2, 2);
   } else {
-    context.fillStyle = colour(isLeader && state === 'active' ? 'leader' : state);
-    hexagon(context, centre, radius);
+    context.fillStyle = color(isLeader && state === 'active' ? 'leader' : state);
+    hexagon(context, center, radius);
     if (state === 'suspected' && !isLeader) {
       context.beginPath();
-      context.moveTo(centre, centre - radius);
-      context.lineTo(centre + radius * 0.95, centre + radius * 0.75);
-      context.lineTo(centre - radius * 0.95, centre + radius * 0.75);
+      context.moveTo(center, center - radius);
+      context.lineTo(center + radius * 0.95, center + radius * 0.75);
+      context.lineTo(center - radius * 0.95, center + radius * 0.75);
     }
     context.fill();
     context.globalCompositeOperation = 'destination-out';
     if (isLeader) {
       context.beginPath();
-      context.arc(centre, centre, size * 0.2, 0, 2 * Math.PI);
+      context.arc(center, center, size * 0.2, 0, 2 * Math.PI);
       context.fill();
     } else if (state === 'failed') {
       const arm = size * 0.2;
       context.lineWidth = Math.max(1, size * 0.13);
       context.beginPath();
-      context.moveTo(centre - arm, centre - arm);
-      context.lineTo(centre + arm, centre + arm);
-      context.moveTo(centre + arm, centre - arm);
-      context.lineTo(centre - arm, centre + arm);
+      context.moveTo(center - arm, center - arm);
+      context.lineTo(center + arm, center + arm);
+      context.moveTo(center + arm, center - arm);
+      context.lineTo(center - arm, center + arm);
       context.stroke();
     }
   }
@@ -123,16 +124,16 @@ function cellAt(group, event) {
   return column < 0 || column >= group.columns ? undefined : group.places[row * group.columns + column];
 }
 
-function point(name, event) {
+function showHoveredCell(name, event) {
   const group = groups.get(name);
   const cell = cellAt(group, event);
   group.canvas.classList.toggle('pointed', cell !== undefined);
   const state = cell && `${STATES[cell.letter.toLowerCase()]}${cell.letter !== cell.letter.toLowerCase() ? ', leader' : ''}`;
-  const whose = group.hasIds && cell ? `node ${cell.id} of ${name}` : name;
-  document.getElementById('fleet-at').textContent = cell ? `${whose}: ${state}` : '';
+  const subject = group.hasIds && cell ? `node ${cell.id} of ${name}` : name;
+  document.getElementById('fleet-at').textContent = cell ? `${subject}: ${state}` : '';
 }
 
-function open(name, event) {
+function openCell(name, event) {
   const group = groups.get(name);
   const cell = cellAt(group, event);
   if (cell) location.assign(`/search?q=${name}${group.hasIds ? `/${cell.id}` : ''}`);
@@ -152,23 +153,23 @@ function create(name) {
   text.className = 'sr';
   const canvas = document.createElement('canvas');
   canvas.setAttribute('aria-hidden', 'true');
-  canvas.addEventListener('pointermove', (event) => point(name, event));
+  canvas.addEventListener('pointermove', (event) => showHoveredCell(name, event));
   canvas.addEventListener('pointerleave', () => { document.getElementById('fleet-at').textContent = ''; });
-  canvas.addEventListener('click', (event) => open(name, event));
+  canvas.addEventListener('click', (event) => openCell(name, event));
   element.append(link, count, text, canvas);
   return { element, canvas, count, text, cells: undefined };
 }
 
 const sizeFor = (cells) => (cells <= 100 ? 16 : cells <= 1_000 ? 12 : cells <= 4_000 ? 9 : 7);
 
-function draw(all) {
+function draw(redrawAll) {
   const list = document.getElementById('fleet');
   const source = document.getElementById('fleet-cells')?.textContent;
-  if (!list || !source || (source === drawn && !all)) return;
-  drawn = source;
+  if (!list || !source || (source === drawnJson && !redrawAll)) return;
+  drawnJson = source;
   const fleet = JSON.parse(source);
   const isResized = size !== sizeFor(fleet.cells);
-  if (all || isResized) {
+  if (redrawAll || isResized) {
     size = sizeFor(fleet.cells);
     sprites = new Map();
   }
@@ -185,18 +186,18 @@ function draw(all) {
     const group = groups.get(name) ?? create(name);
     groups.set(name, group);
     if (list.children[i] !== group.element) list.insertBefore(group.element, list.children[i] ?? null);
-    if (group.cells !== text || all || isResized) {
+    if (group.cells !== text || redrawAll || isResized) {
       const cells = decode(text);
       group.cells = text;
       group.hasIds = fleet.hasIds;
       group.places = place(cells, fleet.hasIds);
       group.count.textContent = number(nodes);
-      group.text.textContent = words(name, cells, fleet.nodesPerCell);
+      group.text.textContent = describe(name, cells, fleet.nodesPerCell);
       group.element.dataset.size = cells.length > 1_500 ? 'full' : cells.length > 400 ? 'wide' : 'usual';
       changed.push(group);
     }
   });
-  changed.forEach(paint); // once all have their place, so that their widths are known
+  changed.forEach(paint); // Paint only after all namespaces are laid out, so that their widths are final.
   if (focused !== document.activeElement && focused.isConnected) focused.focus();
   const more = document.getElementById('fleet-more');
   more.hidden = fleet.more === 0;

@@ -1,17 +1,17 @@
-// Keys for people who keep their hands on the keyboard; part/help.jte lists them.
-const WAIT_MS = 1_000; // for the second key of "g o"
+// Implements the keyboard shortcuts that part/help.jte lists.
+const SEQUENCE_TIMEOUT_MS = 1_000; // How long to wait for the second key of a sequence such as "g o".
 const PAGES = { o: 'nav-overview', n: 'nav-namespaces', e: 'nav-events' };
 
 const content = document.getElementById('content');
 const search = document.getElementById('search');
-const menu = document.getElementById('menu');
+const menus = document.querySelectorAll('.menu');
 const help = document.getElementById('help');
 const showHelp = document.getElementById('show-help');
-let wentAt = -WAIT_MS;
+let sequenceStartedAt = -SEQUENCE_TIMEOUT_MS;
 
 const isTyping = (element) => element.matches('input, textarea, select, [contenteditable]');
 
-// The first link of each row of a table or list.
+// Returns the first link of each visible table row or list item.
 function rows() {
   return [...content.querySelectorAll('tbody tr, li')]
     .map((row) => row.querySelector('a'))
@@ -28,38 +28,44 @@ function moveBy(step) {
   links[next].scrollIntoView({ block: 'nearest' });
 }
 
+function closeMenus(except) {
+  for (const menu of menus) {
+    if (menu !== except) menu.open = false;
+  }
+}
+
 const actions = {
   '/': () => search.focus(),
   '?': () => help.showModal(),
   j: () => moveBy(1),
   k: () => moveBy(-1),
   p: () => document.getElementById('pause')?.click(),
-  g: () => { wentAt = performance.now(); },
+  g: () => { sequenceStartedAt = performance.now(); },
 };
 
 addEventListener('keydown', (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || help.open) return;
   if (event.key === 'Escape') {
-    menu.open = false;
-    document.activeElement.blur();
+    const opener = document.activeElement.closest('.menu[open]')?.querySelector('summary');
+    closeMenus();
+    if (opener) opener.focus();
+    else document.activeElement.blur();
     return;
   }
   if (isTyping(event.target)) return;
-  const isSecond = performance.now() - wentAt < WAIT_MS;
-  const action = isSecond && PAGES[event.key]
+  const isInSequence = performance.now() - sequenceStartedAt < SEQUENCE_TIMEOUT_MS;
+  const action = isInSequence && PAGES[event.key]
     ? () => document.getElementById(PAGES[event.key])?.click()
     : actions[event.key];
-  wentAt = -WAIT_MS;
+  sequenceStartedAt = -SEQUENCE_TIMEOUT_MS;
   if (action) {
     event.preventDefault();
     action();
   }
 });
-addEventListener('click', (event) => {
-  if (!menu.contains(event.target)) menu.open = false;
-});
+addEventListener('click', (event) => closeMenus(event.target.closest('.menu')));
 showHelp.addEventListener('click', () => {
-  menu.open = false;
+  closeMenus();
   help.showModal();
 });
 showHelp.hidden = false;

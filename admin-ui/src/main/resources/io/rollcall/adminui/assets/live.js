@@ -1,6 +1,6 @@
-// Keeps a page up to date. The stream only signals a change; the page then fetches its own address through htmx,
-// so filters in the address keep working and the server renders everything. It says which parts it shows, by their
-// hashes, and gets those that have changed.
+// Keeps a page up to date. The server's event stream only signals that something changed. The page then fetches its own
+// URL through htmx, so filters in the URL keep working and the server does all rendering. A page is divided into parts.
+// The request carries the hashes of the parts on screen, and the response contains only the parts that have changed.
 const content = document.getElementById('content');
 const pill = document.getElementById('live');
 const stateText = document.getElementById('live-state');
@@ -10,9 +10,9 @@ const RETRY_MS = 5_000;
 let source;
 let paused = false;
 let fetching = false;
-let wanted = false; // a signal came while it could not be followed
-let filtered = false; // the address has changed: it is followed while paused, too
-let lost; // since when the stream is gone
+let refreshPending = false; // True if a refresh was requested but had to wait, for example because updates are paused.
+let filtered = false; // True if the filter has changed since the last refresh. Forces a refresh even while paused.
+let disconnectedAt; // The time at which the event stream was lost, or undefined while it is connected.
 
 const clock = (date) => date.toLocaleTimeString('en-GB', { hour12: false });
 const revision = () => document.getElementById('revision').dataset.revision;
@@ -25,24 +25,24 @@ function show(state, text) {
 }
 
 function showState() {
-  if (lost) show('lost', `Disconnected since ${clock(lost)}`);
+  if (disconnectedAt) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
   else if (paused) show('paused', 'Paused');
-  else if (selecting()) show('held', 'Held while you select');
+  else if (selecting()) show('held', 'Paused while text is selected');
   else show('live', 'Live');
 }
 
-// Replacing the content would drop a text selection.
+// Returns whether the user has selected text. Refreshes wait in that case, because they would clear the selection.
 function selecting() {
   const selection = getSelection();
   return !selection.isCollapsed && content.contains(selection.anchorNode);
 }
 
 async function refresh() {
-  wanted = true;
+  refreshPending = true;
   showState();
   if (fetching || (!filtered && (paused || selecting()))) return;
   fetching = true;
-  wanted = filtered = false;
+  refreshPending = filtered = false;
   try {
     await htmx.ajax('GET', location.pathname + location.search, {
       target: content,
@@ -51,43 +51,53 @@ async function refresh() {
     });
     document.dispatchEvent(new Event('refreshed'));
   } catch {
-    // The gateway does not answer: the stream's error handler shows it, and the last data stays.
+    // The gateway is unreachable. Keep the current content. The event stream's error handler notifies the user.
   } finally {
     fetching = false;
   }
-  if (wanted) refresh();
+  if (refreshPending) refresh();
 }
 
 function connect() {
   source = new EventSource(content.dataset.events);
-  // Not at the first event: a change may have replaced "hello" before it was sent.
+  // Use the "open" event to detect a reconnect. The server's initial "hello" event is not reliable for this purpose,
+  // because the server may skip it if the data changes just after the stream opens.
   source.addEventListener('open', () => {
-    const back = lost;
-    lost = undefined;
+    const isReconnect = disconnectedAt;
+    disconnectedAt = undefined;
     showState();
-    if (back) refresh();
+    if (isReconnect) refresh();
   });
   source.addEventListener('hello', (event) => {
-    // It shows whether something changed since rendering.
+    // The "hello" event has the current revision. Refresh if the data has changed since this page was rendered.
     if (String(JSON.parse(event.data).revision) !== revision()) refresh();
   });
   source.addEventListener('changed', refresh);
   source.addEventListener('age', refresh);
   source.addEventListener('error', () => {
     const refused = source.readyState === EventSource.CLOSED;
-    const first = !lost;
-    lost ??= new Date();
+    const first = !disconnectedAt;
+    disconnectedAt ??= new Date();
     showState();
-    // After the session's end, fetching the page leads to the sign-in page.
+    // Refresh to find out whether the session has expired, in which case the server redirects to the sign-in page.
     if (first || refused) refresh();
-    // The browser reconnects by itself after a broken connection, but not after a refusal.
+    // The browser reconnects automatically after a broken connection, but not after an HTTP error.
     if (refused) setTimeout(connect, RETRY_MS);
   });
 }
 
-// Gone or refused: the whole page shows the error.
+// A 404 means that the item on this page was removed or is no longer accessible. Reload to show the error page.
 document.body.addEventListener('htmx:responseError', (event) => {
   if (event.detail.xhr.status === 404) location.reload();
+});
+// A refresh replaces <details> elements, so remember which ones the user opened or closed and restore that state.
+const isOpenById = new Map();
+content.addEventListener('click', (event) => {
+  const details = event.target.closest('summary')?.parentElement;
+  if (details) isOpenById.set(details.id, !details.open);
+});
+document.body.addEventListener('htmx:oobAfterSwap', () => {
+  for (const [id, isOpen] of isOpenById) document.getElementById(id)?.toggleAttribute('open', isOpen);
 });
 document.addEventListener('filtered', () => {
   filtered = true;
@@ -95,7 +105,7 @@ document.addEventListener('filtered', () => {
 });
 document.addEventListener('selectionchange', () => {
   showState();
-  if (wanted && !selecting()) refresh();
+  if (refreshPending && !selecting()) refresh();
 });
 pause.addEventListener('click', () => {
   paused = !paused;

@@ -1,4 +1,4 @@
-// Runs before the page is painted, so that a stored choice does not flash. Without one the system's setting applies.
+// Applies the saved theme before the first paint, so that the wrong theme does not flash. Defaults to the system theme.
 (() => {
   const root = document.documentElement;
   const order = ['system', 'light', 'dark'];
@@ -6,7 +6,7 @@
   try {
     chosen = localStorage.getItem('theme') ?? 'system';
   } catch {
-    // Storage may be disabled; the switch then lasts for this page.
+    // Storage may be disabled. The selected theme then applies only to this page.
   }
   const apply = () => {
     if (chosen === 'system') delete root.dataset.theme;
@@ -18,17 +18,17 @@
   addEventListener('DOMContentLoaded', () => {
     const button = document.getElementById('theme');
     if (!button) return;
-    const name = () => { button.textContent = `Theme: ${chosen}`; };
-    name();
+    const updateLabel = () => { button.textContent = `Theme: ${chosen}`; };
+    updateLabel();
     button.hidden = false;
     button.addEventListener('click', () => {
       chosen = order[(order.indexOf(chosen) + 1) % order.length];
       apply();
-      name();
+      updateLabel();
       try {
         localStorage.setItem('theme', chosen);
       } catch {
-        // As above.
+        // Local storage may be disabled. The selected theme then applies only to this page.
       }
     });
   });

@@ -21,7 +21,7 @@ class NodeSelectionTest {
             node(30, "10.0.0.7", NodeState.SUSPECTED, 12, List.of("gpu"), Map.of()));
 
     @Test
-    void filter_findsByStateCapabilityAndText_together() {
+    void filter_combinesStateCapabilityAndText() {
         assertThat(ids(filter(NodeState.FAILED, "", ""))).containsExactly(7);
         assertThat(ids(filter(null, "gpu", ""))).containsExactly(7, 30);
         assertThat(ids(filter(null, "gp", ""))).isEmpty();
@@ -33,37 +33,41 @@ class NodeSelectionTest {
 
     @Test
     void order_isByTheColumn_andThenById() {
-        assertThat(ids(by(NodeOrder.BEAT, false))).containsExactly(3, 30, 7);
-        assertThat(ids(by(NodeOrder.BEAT, true))).containsExactly(7, 30, 3);
+        assertThat(ids(by(NodeOrder.HEARTBEAT, false))).containsExactly(3, 30, 7);
+        assertThat(ids(by(NodeOrder.HEARTBEAT, true))).containsExactly(7, 30, 3);
         assertThat(ids(by(NodeOrder.ADDRESS, false))).containsExactly(30, 7, 3);
         assertThat(ids(by(NodeOrder.STATE, true))).containsExactly(7, 30, 3);
-        // All registered at once.
+        // All nodes registered at the same time, so the ID breaks the tie.
         assertThat(ids(by(NodeOrder.JOINED, true))).containsExactly(3, 7, 30);
     }
 
     @Test
-    void aPageThatIsGone_becomesTheLastOne() {
+    void pageBeyondTheEnd_isClampedToTheLastPage() {
         List<NodeView> many = IntStream.rangeClosed(1, 250)
                 .mapToObj(id -> node(id, "10.0.0.1", NodeState.ACTIVE, 1, List.of(), Map.of()))
                 .toList();
-        NodeSelection last = NodeSelection.of(many, NodeQuery.all().at(9));
+        NodeSelection last = NodeSelection.of(many, NodeQuery.all().onPage(9));
         assertThat(last.query().page()).isEqualTo(3);
         assertThat(last.rows()).hasSize(50);
         assertThat(last.rows().get(0).id()).isEqualTo(201);
-        assertThat(NodeSelection.of(List.of(), NodeQuery.all().at(9)).rows()).isEmpty();
+        assertThat(NodeSelection.of(List.of(), NodeQuery.all().onPage(9)).rows())
+                .isEmpty();
     }
 
     @Test
-    void address_holdsWhatDiffers() {
-        assertThat(NodeQuery.all().address()).isEmpty();
-        assertThat(filter(NodeState.FAILED, "a b", "zone=x").at(2).address())
+    void queryString_containsOnlyNonDefaultValues() {
+        assertThat(NodeQuery.all().queryString()).isEmpty();
+        assertThat(filter(NodeState.FAILED, "a b", "zone=x").onPage(2).queryString())
                 .isEqualTo("?state=failed&capability=a+b&text=zone%3Dx&page=2");
-        assertThat(NodeQuery.all().by(NodeOrder.BEAT).by(NodeOrder.BEAT).address())
-                .isEqualTo("?order=beat&descending=true");
+        assertThat(NodeQuery.all()
+                        .sortedBy(NodeOrder.HEARTBEAT)
+                        .sortedBy(NodeOrder.HEARTBEAT)
+                        .queryString())
+                .isEqualTo("?order=heartbeat&descending=true");
     }
 
     @Test
-    void csv_runsNoFormula_andKeepsWhatNodesWrote() {
+    void csv_neutralizesFormulas_andPreservesNodeData() {
         String csv = NodeCsv.of(List.of(
                 node(1, "=HYPERLINK(\"x\")", NodeState.ACTIVE, 1, List.of("a,b"), Map.of("note", "=1+1\n\"quoted\""))));
         assertThat(csv)
@@ -78,19 +82,23 @@ class NodeSelectionTest {
     }
 
     private static NodeQuery by(NodeOrder order, boolean descending) {
-        return new NodeQuery(NodeFilter.ALL, order, descending, 1, NodeQuery.SIZE);
+        return new NodeQuery(NodeFilter.ALL, order, descending, 1, NodeQuery.DEFAULT_PAGE_SIZE);
     }
 
     private static NodeQuery filter(@Nullable NodeState state, String capability, String text) {
         return new NodeQuery(
-                new NodeFilter(Optional.ofNullable(state), capability, text), NodeOrder.NODE, false, 1, NodeQuery.SIZE);
+                new NodeFilter(Optional.ofNullable(state), capability, text),
+                NodeOrder.NODE,
+                false,
+                1,
+                NodeQuery.DEFAULT_PAGE_SIZE);
     }
 
     private static NodeView node(
             int id,
             String host,
             NodeState state,
-            int silence,
+            int heartbeatAgeSeconds,
             List<String> capabilities,
             Map<String, String> metadata) {
         return new NodeView(
@@ -104,7 +112,7 @@ class NodeSelectionTest {
                 metadata,
                 NOW,
                 NOW,
-                Duration.ofSeconds(silence),
+                Duration.ofSeconds(heartbeatAgeSeconds),
                 id,
                 Optional.empty());
     }

@@ -6,14 +6,14 @@ import io.rollcall.adminui.TestTicker;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** How long a guesser waits, and that nobody else does. */
+/** Tests that the limiter delays password guessing without delaying legitimate users. */
 class SignInLimiterTest {
 
     private final TestTicker ticker = new TestTicker();
     private final SignInLimiter limiter = new SignInLimiter(ticker);
 
     @Test
-    void address_waitsTwiceAsLongEachTime_upToAQuarterOfAnHour() {
+    void delay_doublesWithEachFailure_upTo15Minutes() {
         Duration last = Duration.ZERO;
         for (int failure = 1; failure <= 40; failure++) {
             last = limiter.attempt("192.0.2.1").orElse(Duration.ZERO);
@@ -23,9 +23,12 @@ class SignInLimiterTest {
         assertThat(limiter.attempt("192.0.2.2")).isEmpty();
     }
 
-    /** Planted bug: known addresses drew on the strangers' budgets. */
+    /**
+     * All unknown addresses share one rate limit. Verifies that an address becomes exempt from that limit once a user
+     * has signed in from the address.
+     */
     @Test
-    void addressThatHasSignedIn_isHeldUpByNobodyElse() {
+    void knownAddress_isNotDelayedByOthers() {
         assertThat(limiter.attempt("192.0.2.1")).isEmpty();
         limiter.succeeded("192.0.2.1");
         exhaustFirstAttempts();
@@ -37,9 +40,12 @@ class SignInLimiterTest {
         assertThat(limiter.attempt("192.0.2.1")).hasValue(Duration.ofSeconds(2));
     }
 
-    /** Planted bug: all attempts drew on one budget. */
+    /**
+     * Verifies that first attempts and retries have separate rate limits, so that an attacker's repeated guesses do not
+     * delay a user who signs in from a new address.
+     */
     @Test
-    void newAddress_isNotHeldUp_byThoseThatGuessAgainAndAgain() {
+    void newAddress_isNotDelayed_byRepeatedGuessesFromOthers() {
         for (int round = 0; round < 100; round++) {
             for (int address = 0; address < 60; address++) {
                 limiter.attempt("198.51.100." + address);
@@ -49,9 +55,12 @@ class SignInLimiterTest {
         }
     }
 
-    /** Planted bug: who had waited competed again for what the budget gave. */
+    /**
+     * Verifies that a client is allowed an attempt once its 30-second delay has elapsed, even if other addresses keep
+     * exhausting the shared rate limit.
+     */
     @Test
-    void newAddress_hasItsTurnAfterHalfAMinute_howeverManyOthersCome() {
+    void newAddress_isAllowedAfter30Seconds_regardlessOfOthers() {
         exhaustFirstAttempts();
         assertThat(limiter.attempt("192.0.2.1")).hasValue(Duration.ofSeconds(30));
         ticker.advance(Duration.ofSeconds(10));
@@ -62,17 +71,18 @@ class SignInLimiterTest {
         assertThat(limiter.attempt("192.0.2.1")).isEmpty();
     }
 
-    private int others;
+    private int otherAddresses;
 
     private void exhaustFirstAttempts() {
         do {
-            others++;
-        } while (limiter.attempt("10.0." + others / 250 + "." + others % 250).isEmpty());
+            otherAddresses++;
+        } while (limiter.attempt("10.0." + otherAddresses / 250 + "." + otherAddresses % 250)
+                .isEmpty());
     }
 
-    /** What strangers may try at once, were they to have all addresses. */
+    /** Verifies that an attacker with an unlimited number of addresses can make only 500 guesses in one burst. */
     @Test
-    void guessesOfManyAddresses_areBounded() {
+    void guessesFromManyAddresses_areBounded() {
         int guesses = 0;
         while (limiter.attempt("10.1." + guesses / 250 + "." + guesses % 250).isEmpty()) {
             guesses++;
@@ -81,7 +91,7 @@ class SignInLimiterTest {
     }
 
     @Test
-    void success_forgetsTheFailures() {
+    void success_resetsTheFailureCount() {
         for (int failure = 1; failure <= 4; failure++) {
             limiter.attempt("192.0.2.1");
         }
@@ -93,10 +103,10 @@ class SignInLimiterTest {
     }
 
     @Test
-    void attemptThatWasNotLookedAt_isTakenBack() {
+    void refundedAttempt_doesNotCount() {
         for (int attempt = 1; attempt <= 20; attempt++) {
             assertThat(limiter.attempt("192.0.2.1")).isEmpty();
-            limiter.takeBack("192.0.2.1");
+            limiter.refund("192.0.2.1");
         }
     }
 }

@@ -13,26 +13,32 @@ import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a viewer sees of the gateway is decided for each method of the port. */
+/**
+ * Checks that {@link PermittedBackend} and the related wrappers override every backend method, so that no method
+ * bypasses the wrappers' access checks.
+ */
 class PermittedBackendTest {
-    /** An inherited default method would ask the others, but could also return what none of them does. */
+    /**
+     * Default methods must be overridden as well, because nothing guarantees that an inherited implementation returns
+     * only data that the user may see.
+     */
     @Test
-    void everyMethodOfThePort_isOverridden() {
+    void everyBackendMethod_isOverridden() {
         Map<Class<?>, Class<?>> permitted = Map.of(
                 ConsoleBackend.class, PermittedBackend.class,
                 OverviewBackend.class, PermittedOverview.class,
                 ConsoleReports.class, PermittedReports.class,
                 ConsoleActions.class, PermittedActions.class,
                 ConsoleAdmission.class, PermittedAdmission.class);
-        permitted.forEach((port, own) -> assertThat(Arrays.stream(port.getMethods())
+        permitted.forEach((backendInterface, declared) -> assertThat(Arrays.stream(backendInterface.getMethods())
                         .filter(method -> !Modifier.isStatic(method.getModifiers()))
-                        .filter(method -> !isOverridden(method, own)))
+                        .filter(method -> !isOverridden(method, declared)))
                 .isEmpty());
     }
 
     private static boolean isOverridden(Method method, Class<?> permitted) {
         return Arrays.stream(permitted.getDeclaredMethods())
-                .anyMatch(own -> own.getName().equals(method.getName())
-                        && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
+                .anyMatch(declared -> declared.getName().equals(method.getName())
+                        && Arrays.equals(declared.getParameterTypes(), method.getParameterTypes()));
     }
 }

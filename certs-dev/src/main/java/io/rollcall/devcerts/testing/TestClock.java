@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** A wall clock in UTC that moves only when a test moves it. Moved by one thread, read by any. */
+/**
+ * A UTC clock that changes only when a test advances it. Only one thread may advance it, but any thread may read it.
+ */
 public final class TestClock extends Clock {
     private volatile Instant now;
 
@@ -14,8 +16,8 @@ public final class TestClock extends Clock {
         this.now = now;
     }
 
-    public void advance(Duration by) {
-        now = now.plus(by);
+    public void advance(Duration duration) {
+        now = now.plus(duration);
     }
 
     @Override

@@ -1,4 +1,7 @@
-/** A clock for tests that mint certificates; located here because all their modules depend on this one. */
+/**
+ * Provides a manually advanced clock for tests that issue certificates. The clock is in the certs-dev module because
+ * those tests already depend on certs-dev.
+ */
 @NullMarked
 package io.rollcall.devcerts.testing;
 

@@ -26,50 +26,58 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Passes streams of aggregated xDS (state of the world) from plaintext clients to a gateway, whose channel brings the
- * credentials. Messages are not read:
+ * Proxies xDS streams from local plaintext clients to a gateway. It supports the state-of-the-world variant of the
+ * Aggregated Discovery Service (ADS). The clients need no credentials, because the relay's channel to the gateway
+ * supplies the credentials. Messages are forwarded without being parsed.
  *
  * <pre>
- *   client A ──stream──► relay ──stream──► gateway
- *   client B ──stream──►       ──stream──►
+ *   client A ──stream A──► relay ──stream A──► gateway
+ *   client B ──stream B──► relay ──stream B──► gateway
  * </pre>
  *
- * A side is asked for its next message when the other has room for it. A stream ends as the gateway ends it; its client
- * then opens another one.
+ * <p>For flow control, the relay reads the next message from the sender only when the receiver is ready for that
+ * message. When the gateway closes a stream, the client receives the same status and opens a new stream.
  */
 final class AdsRelay implements AutoCloseable {
     static final String SERVICE = "envoy.service.discovery.v3.AggregatedDiscoveryService";
-    static final MethodDescriptor<byte[], byte[]> STREAM = MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+    static final MethodDescriptor<byte[], byte[]> STREAM = MethodDescriptor.newBuilder(
+                    new BytesMarshaller(), new BytesMarshaller())
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
             .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "StreamAggregatedResources"))
             .build();
 
-    private static final int LARGEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
-    /** Clients may ping more often than at the gateway: it costs this machine alone. */
-    private static final long PING_SECONDS = 5;
+    /**
+     * The shortest interval at which clients may send keepalive pings to the relay. The relay can allow more frequent
+     * pings than the gateway does, because pings to the relay never leave the local machine.
+     */
+    private static final long MIN_KEEPALIVE_SECONDS = 5;
 
     private final Server server;
-    private final Runnable whenClosed;
+    private final Runnable onClose;
 
-    private AdsRelay(Server server, Runnable whenClosed) {
+    private AdsRelay(Server server, Runnable onClose) {
         this.server = server;
-        this.whenClosed = whenClosed;
+        this.onClose = onClose;
     }
 
-    /** Hears what the gateway makes of the streams; any thread. */
+    /**
+     * Notified when the gateway responds on a relayed stream or when a stream fails. The methods may be called on any
+     * thread.
+     */
     interface Listener {
-        /** The gateway sent a message. */
-        void answered();
+        /** Called when the gateway sends a message. */
+        void onResponse();
 
-        /** A stream ended before the gateway sent a message on it. */
-        void refused(String why);
+        /** Called when a stream fails before the gateway has sent any message on that stream. */
+        void onFailure(String reason);
     }
 
-    /** Listens on the loopback address; port 0: a free one. */
+    /** Starts a relay on the loopback address. Port 0 selects a free port. */
     static AdsRelay atPort(int port, Channel gateway, Listener listener) throws IOException {
-        if (port < 0 || port > LARGEST_PORT) {
-            throw new IllegalArgumentException("port: " + port + " (expected: 0.." + LARGEST_PORT + ")");
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("port: " + port + " (expected: 0 to " + MAX_PORT + ")");
         }
         Server server = start(
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
@@ -79,13 +87,13 @@ final class AdsRelay implements AutoCloseable {
     }
 
     /**
-     * Listens on a Unix socket that only this user may connect to.
+     * Starts a relay on a Unix socket that only the current user may connect to.
      *
-     * @throws IllegalArgumentException if the file is another relay's, or no socket
+     * @throws IllegalArgumentException if the file is in use by another process or is not a socket
      */
     static AdsRelay atSocket(Path file, Channel gateway, Listener listener) throws IOException {
         EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        Runnable end = () -> {
+        Runnable shutDownThreads = () -> {
             var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         };
         try {
@@ -99,16 +107,16 @@ final class AdsRelay implements AutoCloseable {
                     listener));
             return new AdsRelay(server, () -> {
                 socket.delete();
-                end.run();
+                shutDownThreads.run();
             });
         } catch (IOException | RuntimeException e) {
-            end.run();
+            shutDownThreads.run();
             throw e;
         }
     }
 
     private static Server start(NettyServerBuilder builder, Channel gateway, Listener listener) throws IOException {
-        return builder.permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+        return builder.permitKeepAliveTime(MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addService(ServerServiceDefinition.builder(SERVICE)
                         .addMethod(STREAM, (client, headers) -> relay(client, gateway, listener))
@@ -121,54 +129,64 @@ final class AdsRelay implements AutoCloseable {
         return server.getPort();
     }
 
-    /** Ends the streams at once. */
+    /** Stops the relay and cancels all streams immediately. */
     @Override
     public void close() {
         server.shutdownNow();
-        whenClosed.run();
+        onClose.run();
     }
 
-    /** The client's headers are not passed on: who calls is for the gateway's channel to say. */
+    /**
+     * Opens a new stream to the gateway, and relays messages between that stream and the client's stream. The client's
+     * request headers are not forwarded, so the gateway always sees the relay's own credentials and never a token from
+     * the client.
+     */
     private static ServerCall.Listener<byte[]> relay(
             ServerCall<byte[], byte[]> client, Channel channel, Listener listener) {
         ClientCall<byte[], byte[]> gateway = channel.newCall(STREAM, CallOptions.DEFAULT);
-        Flow requests = new Flow(gateway::isReady, () -> client.request(1));
-        Flow responses = new Flow(client::isReady, () -> gateway.request(1));
-        gateway.start(new Responses(client, requests, responses, listener), new Metadata());
+        FlowControl requests = new FlowControl(gateway::isReady, () -> client.request(1));
+        FlowControl responses = new FlowControl(client::isReady, () -> gateway.request(1));
+        gateway.start(new ResponseForwarder(client, requests, responses, listener), new Metadata());
         client.request(1);
         gateway.request(1);
-        return new Requests(gateway, requests, responses);
+        return new RequestForwarder(gateway, requests, responses);
     }
 
-    /** Asks one side for its next message once the other has room for it. Thread-safe. */
-    private static final class Flow {
-        private final BooleanSupplier hasRoom;
-        private final Runnable askForNext;
-        private final AtomicBoolean isDue = new AtomicBoolean();
+    /**
+     * Applies backpressure to one direction of a relayed stream. After a message is forwarded, the next message is
+     * requested from the sender only when the receiver is ready for that message. Thread-safe.
+     */
+    private static final class FlowControl {
+        private final BooleanSupplier isReceiverReady;
+        private final Runnable requestNext;
+        private final AtomicBoolean isRequestPending = new AtomicBoolean();
 
-        Flow(BooleanSupplier hasRoom, Runnable askForNext) {
-            this.hasRoom = hasRoom;
-            this.askForNext = askForNext;
+        FlowControl(BooleanSupplier isReceiverReady, Runnable requestNext) {
+            this.isReceiverReady = isReceiverReady;
+            this.requestNext = requestNext;
         }
 
-        void passed() {
-            isDue.set(true); // first: room may come up between
-            continueIfRoom();
+        void onForwarded() {
+            // Set isRequestPending before checking whether the receiver is ready. If the order were reversed, onReady()
+            // could run between the two steps and find the flag still false. The next message would then never be
+            // requested, and the stream would stall.
+            isRequestPending.set(true);
+            requestIfReady();
         }
 
-        void continueIfRoom() {
-            if (hasRoom.getAsBoolean() && isDue.compareAndSet(true, false)) {
-                askForNext.run();
+        void requestIfReady() {
+            if (isReceiverReady.getAsBoolean() && isRequestPending.compareAndSet(true, false)) {
+                requestNext.run();
             }
         }
     }
 
-    private static final class Requests extends ServerCall.Listener<byte[]> {
+    private static final class RequestForwarder extends ServerCall.Listener<byte[]> {
         private final ClientCall<byte[], byte[]> gateway;
-        private final Flow requests;
-        private final Flow responses;
+        private final FlowControl requests;
+        private final FlowControl responses;
 
-        Requests(ClientCall<byte[], byte[]> gateway, Flow requests, Flow responses) {
+        RequestForwarder(ClientCall<byte[], byte[]> gateway, FlowControl requests, FlowControl responses) {
             this.gateway = gateway;
             this.requests = requests;
             this.responses = responses;
@@ -177,7 +195,7 @@ final class AdsRelay implements AutoCloseable {
         @Override
         public void onMessage(byte[] request) {
             gateway.sendMessage(request);
-            requests.passed();
+            requests.onForwarded();
         }
 
         @Override
@@ -187,23 +205,24 @@ final class AdsRelay implements AutoCloseable {
 
         @Override
         public void onCancel() {
-            gateway.cancel("the client has gone", null);
+            gateway.cancel("the client canceled the stream", null);
         }
 
         @Override
         public void onReady() {
-            responses.continueIfRoom();
+            responses.requestIfReady();
         }
     }
 
-    private static final class Responses extends ClientCall.Listener<byte[]> {
+    private static final class ResponseForwarder extends ClientCall.Listener<byte[]> {
         private final ServerCall<byte[], byte[]> client;
-        private final Flow requests;
-        private final Flow responses;
+        private final FlowControl requests;
+        private final FlowControl responses;
         private final Listener listener;
-        private boolean isAnswered;
+        private boolean hasResponded;
 
-        Responses(ServerCall<byte[], byte[]> client, Flow requests, Flow responses, Listener listener) {
+        ResponseForwarder(
+                ServerCall<byte[], byte[]> client, FlowControl requests, FlowControl responses, Listener listener) {
             this.client = client;
             this.requests = requests;
             this.responses = responses;
@@ -217,28 +236,31 @@ final class AdsRelay implements AutoCloseable {
 
         @Override
         public void onMessage(byte[] response) {
-            isAnswered = true;
-            listener.answered();
+            hasResponded = true;
+            listener.onResponse();
             client.sendMessage(response);
-            responses.passed();
+            responses.onForwarded();
         }
 
-        /** With the gateway's trailers, which say how long to wait. */
+        /**
+         * Closes the client's stream with the gateway's status. The gateway's trailers are forwarded as well, because
+         * the trailers can specify how long the client should wait before retrying.
+         */
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (!isAnswered && !status.isOk() && !client.isCancelled()) {
-                listener.refused(String.valueOf(status.getDescription()));
+            if (!hasResponded && !status.isOk() && !client.isCancelled()) {
+                listener.onFailure(String.valueOf(status.getDescription()));
             }
             client.close(status, trailers);
         }
 
         @Override
         public void onReady() {
-            requests.continueIfRoom();
+            requests.requestIfReady();
         }
     }
 
-    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+    private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] message) {
             return new ByteArrayInputStream(message);

@@ -6,12 +6,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Prints what makes a shell complete this command. */
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints a script that makes bash or zsh complete this command:",
+            "Prints a completion script for bash or zsh. To load it, run:",
             "  source <(scripts/rollcall completion)"
         })
 final class CompletionCommand implements Callable<Integer> {
@@ -23,6 +22,6 @@ final class CompletionCommand implements Callable<Integer> {
         CommandSpec root = command.root();
         root.commandLine().getOut().print(AutoComplete.bash(root.name(), root.commandLine()));
         root.commandLine().getOut().flush();
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 }

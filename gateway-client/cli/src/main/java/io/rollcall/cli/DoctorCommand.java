@@ -1,6 +1,6 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.Examination.Finding;
+import io.rollcall.cli.Diagnostics.Finding;
 import io.rollcall.client.CredentialsException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,13 +10,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Finds out why a node does not get in. */
 @Command(
         name = "doctor",
         mixinStandardHelpOptions = true,
-        description =
-                "Walks the way of a call, step by step, and says what it saw and what to mend: files, dates, name,"
-                        + " connection, TLS, token, permission, clocks. Ends with 6 if there is something to mend.")
+        description = {
+            "Diagnoses why a node cannot connect.",
+            "Checks the credential files, expiry dates, DNS, connectivity, TLS, clock skew and permissions."
+                    + " Exits with 6 if a check fails."
+        })
 final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -26,46 +27,47 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Option(
             names = "--register",
-            description = "Also registers the node, and removes it again. Refused while the node is live, which the"
-                    + " registration would displace.")
-    private boolean isToRegister;
+            description =
+                    "Also tests registration by registering the node and then removing it. If the node is running or"
+                            + " the cluster is not bootstrapped, the check fails and the node is not registered.")
+    private boolean shouldRegister;
 
     @Override
     public Integer call() {
-        boolean isWell = true;
+        boolean isOk = true;
         for (String target : gateway.targets()) {
-            isWell &= examine(target);
+            isOk &= diagnose(target);
         }
-        return isWell ? ExitCode.DONE : ExitCode.TO_MEND;
+        return isOk ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private boolean examine(String target) {
-        Examination examination;
+    private boolean diagnose(String target) {
+        Diagnostics diagnostics;
         try {
-            examination = new Examination(target, gateway.directory(), gateway.open(List.of(target)));
+            diagnostics = new Diagnostics(target, gateway.directory(), gateway.open(List.of(target)));
         } catch (CredentialsException e) {
-            return show(target, Finding.bad("files", String.valueOf(e.getMessage())));
+            return print(target, Finding.failure("files", String.valueOf(e.getMessage())));
         }
-        try (examination) {
-            boolean isWell = true;
-            for (Examination.Step step : examination.steps(isToRegister)) {
-                Finding finding = step.look();
-                isWell &= show(target, finding);
-                if (finding.isEnd()) {
+        try (diagnostics) {
+            boolean isOk = true;
+            for (Diagnostics.Step step : diagnostics.steps(shouldRegister)) {
+                Finding finding = step.check();
+                isOk &= print(target, finding);
+                if (finding.isFatal()) {
                     break;
                 }
             }
-            return isWell;
+            return isOk;
         }
     }
 
-    private boolean show(String target, Finding finding) {
+    private boolean print(String target, Finding finding) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("target", target);
         json.put("step", finding.step());
-        json.put("ok", finding.isWell());
-        json.put("saw", finding.saw());
-        output.either(json, (finding.isWell() ? "ok    " : "MEND  ") + finding.step() + ": " + finding.saw());
-        return finding.isWell();
+        json.put("ok", finding.isOk());
+        json.put("message", finding.message());
+        output.print(json, (finding.isOk() ? "ok    " : "FAIL  ") + finding.step() + ": " + finding.message());
+        return finding.isOk();
     }
 }

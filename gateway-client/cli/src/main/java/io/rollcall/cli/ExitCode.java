@@ -2,23 +2,23 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayException;
 
-/** How the command ended; {@code --help} lists the codes. */
+/** The exit codes of the command-line client. The {@code --help} output describes each code. */
 final class ExitCode {
-    static final int DONE = 0;
+    static final int OK = 0;
     static final int REFUSED = 1;
     static final int USAGE = 2;
-    static final int UNREACHED = 3;
+    static final int UNREACHABLE = 3;
     static final int CREDENTIALS = 4;
-    static final int NONE = 5;
-    static final int TO_MEND = 6;
-    static final int DEFECT = 70;
+    static final int NOT_FOUND = 5;
+    static final int CHECK_FAILED = 6;
+    static final int INTERNAL_ERROR = 70;
 
     private ExitCode() {}
 
     static int of(GatewayException failure) {
         return switch (failure.code()) {
-            case "UNAVAILABLE" -> failure.isTransient() ? UNREACHED : CREDENTIALS;
-            case "DEADLINE_EXCEEDED" -> UNREACHED;
+            case "UNAVAILABLE" -> failure.isTransient() ? UNREACHABLE : CREDENTIALS;
+            case "DEADLINE_EXCEEDED" -> UNREACHABLE;
             case "UNAUTHENTICATED" -> CREDENTIALS;
             default -> REFUSED;
         };

@@ -12,9 +12,12 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the gateway is, and who asks. */
+/** The options that all commands share for connecting and authenticating to a gateway. */
 final class GatewayOptions {
-    /** Held, or its level would be forgotten with it. */
+    /**
+     * gRPC's logger. It is held in a field because java.util.logging references loggers only weakly, and the configured
+     * log level would be lost if the logger were garbage collected.
+     */
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
     @Option(
@@ -22,28 +25,28 @@ final class GatewayOptions {
             paramLabel = "HOST:PORT",
             split = ",",
             defaultValue = "${env:ROLLCALL_TARGET:-localhost:8090}",
-            description = "Addresses of the gateway; several with commas between. Default: localhost:8090.")
+            description = "Comma-separated gateway addresses. Default: localhost:8090.")
     private List<String> targets = List.of();
 
     @Option(
             names = "--credentials",
             paramLabel = "DIR",
             defaultValue = "${env:ROLLCALL_CREDENTIALS}",
-            description = "The directory with cert.pem, key.pem, token.jwt, and the gateway's ca.pem.")
+            description = "Directory that contains cert.pem, key.pem, token.jwt and the gateway's ca.pem.")
     private @Nullable Path credentials;
 
     @Option(
             names = "--server-name",
             paramLabel = "NAME",
             defaultValue = "${env:ROLLCALL_SERVER_NAME}",
-            description = "The name in the gateway's certificate, if it is not the target's host.")
+            description = "Name to expect in the gateway's certificate. Default: the target's host.")
     private @Nullable String serverName;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "The deadline of each call, 1 to 300. Default: 10.")
+            description = "Timeout for each call in seconds, 1 to 300. Default: 10.")
     private int timeout;
 
     List<String> targets() {
@@ -54,24 +57,30 @@ final class GatewayOptions {
         return Optional.ofNullable(serverName);
     }
 
-    /** @throws IllegalArgumentException if no directory was named */
+    /**
+     * Returns the credentials directory.
+     *
+     * @throws IllegalArgumentException if no directory was specified
+     */
     Path directory() {
         Path directory = credentials;
         if (directory == null) {
-            throw new IllegalArgumentException("no credentials (expected: --credentials DIR, or ROLLCALL_CREDENTIALS)");
+            throw new IllegalArgumentException("no credentials; pass --credentials DIR or set ROLLCALL_CREDENTIALS");
         }
         return directory;
     }
 
-    /** Reads the files; connects with the first call. */
+    /** Loads the credentials and returns a client, which connects on its first call. */
     GatewayClient open() {
         return open(targets);
     }
 
-    GatewayClient open(List<String> at) {
-        GRPC_LOG.setLevel(Level.OFF); // the exceptions say the same, without a stack trace
+    GatewayClient open(List<String> addresses) {
+        // Turn off gRPC's logging. Otherwise, gRPC would log a stack trace for each error that the commands already
+        // report.
+        GRPC_LOG.setLevel(Level.OFF);
         GatewayClientBuilder builder = GatewayClient.builder()
-                .targets(at)
+                .targets(addresses)
                 .credentials(NodeCredentials.fromDirectory(directory()))
                 .deadline(Duration.ofSeconds(timeout));
         serverName().ifPresent(builder::serverName);

@@ -19,13 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Registers a node, and keeps it registered. */
 @Command(
         name = "join",
         mixinStandardHelpOptions = true,
-        description =
-                "Registers the node of the credentials, shows what the gateway says, and keeps it registered until"
-                        + " interrupted; then the node is removed.")
+        description = {
+            "Registers a node and keeps it registered until interrupted.",
+            "The certificate determines the node ID. The node is removed when the command exits."
+        })
 final class JoinCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -33,89 +33,97 @@ final class JoinCommand implements Callable<Integer> {
     @Mixin
     private Output output = new Output();
 
-    @Option(names = "--gateway-host", paramLabel = "HOST", description = "The gateway's host, instead of --target.")
+    @Option(names = "--gateway-host", paramLabel = "HOST", description = "Gateway host. Overrides --target.")
     private @Nullable String host;
 
-    @Option(names = "--gateway-port", paramLabel = "PORT", defaultValue = "8090", description = "Its port.")
+    @Option(
+            names = "--gateway-port",
+            paramLabel = "PORT",
+            defaultValue = "8090",
+            description = "Gateway port, used with --gateway-host. Default: 8090.")
     private int port;
 
     @Option(
             names = "--node-id",
             paramLabel = "ID",
-            description = "Must be the certificate's, if given: a guard against the wrong directory.")
+            description = "Expected node ID. The command fails if the certificate is for a different node.")
     private @Nullable Integer nodeId;
 
     @Option(
             names = "--ip",
             paramLabel = "ADDRESS",
             defaultValue = "127.0.0.1",
-            description = "Where the other nodes reach this one. Default: 127.0.0.1.")
+            description = "Address that this node advertises to other nodes. Default: 127.0.0.1.")
     private String address = "";
 
-    @Option(names = "--port", paramLabel = "PORT", defaultValue = "5000", description = "Its port. Default: 5000.")
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            defaultValue = "5000",
+            description = "Port that this node advertises to other nodes. Default: 5000.")
     private int nodePort;
 
     @Option(
             names = "--capability",
-            paramLabel = "WORD",
+            paramLabel = "NAME",
             split = ",",
             defaultValue = "raft,gossip,test",
-            description = "What the node can do; several with commas between. Default: raft,gossip,test.")
+            description = "Comma-separated capabilities of the node. Default: raft,gossip,test.")
     private List<String> capabilities = List.of();
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "May be given again.")
+    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
     @Override
     public Integer call() throws InterruptedException {
-        String named = host;
-        List<String> targets = named == null
+        String gatewayHost = host;
+        List<String> targets = gatewayHost == null
                 ? gateway.targets()
-                : List.of((named.contains(":") ? "[" + named + "]" : named) + ":" + port);
-        UntilEnded ended = new UntilEnded();
+                : List.of((gatewayHost.contains(":") ? "[" + gatewayHost + "]" : gatewayHost) + ":" + port);
+        ShutdownLatch shutdown = new ShutdownLatch();
         try (GatewayClient client = gateway.open(targets)) {
             Integer expected = nodeId;
             if (expected != null && client.nodeId().orElse(0) != expected) {
-                throw new IllegalArgumentException("--node-id: " + expected + " (expected: "
+                throw new IllegalArgumentException("--node-id is " + expected + ", but the certificate in "
+                        + gateway.directory() + " belongs to "
                         + (client.nodeId().isPresent()
-                                ? client.nodeId().getAsInt() + ", whom the certificate in "
-                                : "a node's certificate in ")
-                        + gateway.directory() + (client.nodeId().isPresent() ? " names)" : ")"));
+                                ? "node " + client.nodeId().getAsInt()
+                                : "an operator"));
             }
             NodeDescription node = NodeDescription.of(address, nodePort)
                     .capabilities(capabilities.toArray(String[]::new))
                     .metadata(metadata);
-            Told told = new Told(ended);
-            NodeSession session = client.register(node, told);
+            EventPrinter printer = new EventPrinter(shutdown);
+            NodeSession session = client.register(node, printer);
             if (!output.isJson()) {
-                show(client, session);
+                printSummary(client, session);
             }
-            ended.await(client::close);
-            return told.isOver ? ExitCode.REFUSED : ExitCode.DONE;
+            shutdown.await(client::close);
+            return printer.isTerminated ? ExitCode.REFUSED : ExitCode.OK;
         }
     }
 
-    private void show(GatewayClient client, NodeSession session) {
-        output.line("leader: " + session.leader().map(JoinCommand::text).orElse("none known"));
+    private void printSummary(GatewayClient client, NodeSession session) {
+        output.line("leader: " + session.leader().map(JoinCommand::text).orElse("none"));
         output.line("members: " + session.members().size());
-        session.members().forEach(member -> output.line(Output.cut("  " + text(member))));
+        session.members().forEach(member -> output.line(Output.truncate("  " + text(member))));
         Stats stats = client.stats();
         output.line("statistics: " + stats.active() + " active, " + stats.failed() + " failed, term " + stats.term()
-                + ", revision " + stats.at().number());
-        output.line("registered until interrupted (Ctrl-C)");
+                + ", revision " + stats.revision().number());
+        output.line("staying registered; press Ctrl-C to leave");
     }
 
     private static String text(Node node) {
-        return "node " + node.id() + " at " + Described.address(node) + " " + Described.status(node);
+        return "node " + node.id() + " at " + Formats.address(node) + " " + Formats.status(node);
     }
 
-    /** Prints what becomes of the session. */
-    private final class Told implements SessionListener {
-        private final UntilEnded ended;
-        private volatile boolean isOver;
+    /** Prints session events, and stops the command if the node is replaced or removed. */
+    private final class EventPrinter implements SessionListener {
+        private final ShutdownLatch shutdown;
+        private volatile boolean isTerminated;
 
-        Told(UntilEnded ended) {
-            this.ended = ended;
+        EventPrinter(ShutdownLatch shutdown) {
+            this.shutdown = shutdown;
         }
 
         @Override
@@ -127,46 +135,46 @@ final class JoinCommand implements Callable<Integer> {
             json.put("leader", registration.leader().map(Node::id).orElse(0));
             json.put("members", registration.members().stream().map(Node::id).toList());
             json.put("term", registration.term());
-            json.putAll(Described.revision(registration.at()));
-            output.either(
+            json.putAll(Formats.revision(registration.revision()));
+            output.print(
                     json,
-                    "node " + registration.nodeId() + " is registered in epoch " + registration.epoch()
-                            + (registration.bootstrap() ? ": found the cluster" : ": join the cluster"));
+                    "node " + registration.nodeId() + " registered in epoch " + registration.epoch()
+                            + (registration.bootstrap() ? " as the bootstrap node" : " to join the existing cluster"));
         }
 
         @Override
-        public void credentialsEndSoon(Path file, Instant end) {
-            say("credentials_end_soon", file + " ends at " + end + "; write a new one there");
+        public void credentialsExpireSoon(Path file, Instant expiresAt) {
+            printEvent("credentials_expire_soon", file + " expires at " + expiresAt + "; renew it");
         }
 
         @Override
-        public void outage(GatewayException why) {
-            say("outage", "trouble, trying on: " + why.getMessage());
+        public void outage(GatewayException cause) {
+            printEvent("outage", "gateway unavailable, retrying: " + cause.getMessage());
         }
 
         @Override
         public void recovered() {
-            say("recovered", "the gateway answers again");
+            printEvent("recovered", "reconnected to the gateway");
         }
 
         @Override
         public void replaced() {
-            over("replaced", "another process registered as this node");
+            terminate("replaced", "another process registered as this node");
         }
 
         @Override
         public void removed() {
-            over("removed", "this node was removed");
+            terminate("removed", "this node was removed");
         }
 
-        private void over(String event, String text) {
-            say(event, text);
-            isOver = true;
-            ended.end();
+        private void terminate(String event, String text) {
+            printEvent(event, text);
+            isTerminated = true;
+            shutdown.stop();
         }
 
-        private void say(String event, String text) {
-            output.either(Map.of("event", event, "message", text), text);
+        private void printEvent(String event, String text) {
+            output.print(Map.of("event", event, "message", text), text);
         }
     }
 }

@@ -6,11 +6,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Shows the leader. */
 @Command(
         name = "leader",
         mixinStandardHelpOptions = true,
-        description = "Shows the leader, as the members reported it. Ends with 5 if none is known.")
+        description = "Shows the leader that the nodes reported. Exits with 5 if there is none.")
 final class LeaderCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -22,8 +21,8 @@ final class LeaderCommand implements Callable<Integer> {
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
             Leadership leadership = client.leader();
-            output.either(Described.leadership(leadership), text(leadership));
-            return leadership.leader().isPresent() ? ExitCode.DONE : ExitCode.NONE;
+            output.print(Formats.leadership(leadership), text(leadership));
+            return leadership.leader().isPresent() ? ExitCode.OK : ExitCode.NOT_FOUND;
         }
     }
 
@@ -31,12 +30,12 @@ final class LeaderCommand implements Callable<Integer> {
         String term = leadership.term() == 0 ? "" : ", term " + leadership.term();
         return leadership
                         .leader()
-                        .map(node -> "node " + node.id() + " at " + Described.address(node))
-                        .orElse("no leader is known")
+                        .map(node -> "node " + node.id() + " at " + Formats.address(node))
+                        .orElse("no leader")
                 + term
                 + leadership
                         .conflict()
-                        .map(conflict -> "\nconflict: " + Described.conflict(conflict))
+                        .map(conflict -> "\nconflict: " + Formats.conflict(conflict))
                         .orElse("");
     }
 }

@@ -8,31 +8,35 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** {@code scripts/rollcall}: what a node or an operator asks of a gateway, from a shell. */
+/** The entry point of {@code scripts/rollcall}, the command-line client for nodes and operators. */
 @Command(
         name = "rollcall",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description = "Asks a Rollcall gateway about a namespace, as the node or operator of the credentials.",
+        description =
+                "Command-line client for a Rollcall gateway. The credentials determine the namespace and identity.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
+            "0:success",
             "1:the gateway refused the call",
-            "2:bad arguments",
-            "3:no gateway was reached",
-            "4:the credentials cannot be used, or were refused",
-            "5:there is no such node, or no leader is known",
-            "6:doctor found something to mend",
-            "70:a defect of this program"
+            "2:invalid arguments",
+            "3:no gateway is reachable",
+            "4:the credentials are invalid or were refused",
+            "5:the node was not found, or there is no leader",
+            "6:doctor found a problem",
+            "70:internal error"
         },
         footerHeading = "%nEnvironment:%n",
         footer = {
-            "  ROLLCALL_TARGET, ROLLCALL_CREDENTIALS, ROLLCALL_SERVER_NAME   defaults of --target, --credentials and"
+            "  ROLLCALL_TARGET, ROLLCALL_CREDENTIALS, ROLLCALL_SERVER_NAME   defaults for --target, --credentials and"
                     + " --server-name",
         })
 public final class Main {
-    /** By name, in the order of the help. Classes, since constructors as lambdas would be made at each start. */
+    /**
+     * The subcommands by name, in the order in which {@code --help} lists them. The map holds classes instead of
+     * constructor references, because the JVM would have to link each reference at startup, which is slow.
+     */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
@@ -44,22 +48,22 @@ public final class Main {
         COMMANDS.put("remove", RemoveCommand.class);
         COMMANDS.put("reset-bootstrap", ResetBootstrapCommand.class);
         COMMANDS.put("report-leader", ReportLeaderCommand.class);
-        COMMANDS.put("mesh", MeshCommand.class);
+        COMMANDS.put("xds", XdsCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
     }
 
     private Main() {}
 
-    /** Runs and exits. */
+    /** Runs the command and exits the JVM. */
     public static void main(String... args) {
         System.exit(run(commandLine(args), args));
     }
 
     /**
-     * Runs in this JVM, without ending it.
+     * Runs the command without exiting the JVM.
      *
-     * @return the exit code, as {@code --help} lists them
+     * @return the exit code, as listed by {@code --help}
      */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         return run(commandLine(args).setOut(out).setErr(err), args);
@@ -68,21 +72,22 @@ public final class Main {
     private static int run(CommandLine line, String... args) {
         try {
             return line.execute(args);
-        } catch (RuntimeException | Error e) { // picocli catches only exceptions
-            return Failures.refuse(line, "a defect: " + e, ExitCode.DEFECT);
+        } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
+            return ErrorHandler.fail(line, "internal error: " + e, ExitCode.INTERNAL_ERROR);
         }
     }
 
     /**
-     * Makes only the command that is named, if one is: reading the options of all is most of what a short command takes.
+     * Builds the command-line parser. If the arguments name a subcommand, only that subcommand is added to the parser.
+     * Adding all subcommands is slow enough to dominate the run time of a short command.
      */
     static CommandLine commandLine(String... args) {
         CommandLine line = new CommandLine(new Main());
         String first = args.length == 0 ? "" : args[0];
-        boolean isOne = COMMANDS.containsKey(first) && !first.equals("completion");
-        boolean isNone = first.equals("--version") || first.equals("-V");
+        boolean needsOneCommand = COMMANDS.containsKey(first) && !first.equals("completion");
+        boolean needsNoCommand = first.equals("--version") || first.equals("-V");
         for (Map.Entry<String, Class<?>> command : COMMANDS.entrySet()) {
-            if (isOne ? command.getKey().equals(first) : !isNone) {
+            if (needsOneCommand ? command.getKey().equals(first) : !needsNoCommand) {
                 line.addSubcommand(command.getValue());
             }
         }
@@ -93,10 +98,10 @@ public final class Main {
                     .exitCodeListHeading(help.exitCodeListHeading())
                     .exitCodeList(help.exitCodeList());
         }
-        Failures failures = new Failures();
+        ErrorHandler errorHandler = new ErrorHandler();
         return line.setUsageHelpAutoWidth(true)
                 .registerConverter(Path.class, new PathConverter())
-                .setParameterExceptionHandler(failures)
-                .setExecutionExceptionHandler(failures);
+                .setParameterExceptionHandler(errorHandler)
+                .setExecutionExceptionHandler(errorHandler);
     }
 }

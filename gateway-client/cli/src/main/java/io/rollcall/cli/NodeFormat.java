@@ -8,43 +8,45 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line for each node, as another program reads it: names in braces are replaced.
+ * A template for {@code nodes --format}, which prints one line per node. Placeholders in braces are replaced with the
+ * node's values.
  *
  * <pre>
- *   {host} node-{node}.example.org    10.0.0.7 node-7.example.org
+ *   template: {host} node-{node}.example.org
+ *   output:   10.0.0.7 node-7.example.org
  * </pre>
  */
 final class NodeFormat {
-    private static final Pattern NAME = Pattern.compile("\\{([^{}]*)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
     private static final List<String> NAMES = List.of("node", "host", "port", "address", "status");
-    private static final String METADATA = "metadata.";
+    private static final String METADATA_PREFIX = "metadata.";
 
     private final String format;
 
-    /** @throws IllegalArgumentException if it has an unknown name in braces */
+    /** @throws IllegalArgumentException if the format contains an unknown placeholder */
     NodeFormat(String format) {
         this.format = format;
-        Matcher each = NAME.matcher(format);
-        while (each.find()) {
-            if (!NAMES.contains(each.group(1)) && !each.group(1).startsWith(METADATA)) {
-                throw new IllegalArgumentException("--format: " + each.group() + " (expected: any of " + NAMES + " or "
-                        + METADATA + "KEY in braces)");
+        Matcher matcher = PLACEHOLDER.matcher(format);
+        while (matcher.find()) {
+            if (!NAMES.contains(matcher.group(1)) && !matcher.group(1).startsWith(METADATA_PREFIX)) {
+                throw new IllegalArgumentException("--format: unknown placeholder " + matcher.group() + " (expected: "
+                        + METADATA_PREFIX + "KEY or one of " + NAMES + ")");
             }
         }
     }
 
-    /** Returns the node's line; empty: it lacks metadata that the format names. */
+    /** Formats a node. Returns empty if the node lacks a metadata key that the format uses. */
     Optional<String> line(Node node) {
         StringBuilder line = new StringBuilder();
-        Matcher each = NAME.matcher(format);
-        while (each.find()) {
-            String value = value(node, each.group(1));
+        Matcher matcher = PLACEHOLDER.matcher(format);
+        while (matcher.find()) {
+            String value = value(node, matcher.group(1));
             if (value == null) {
                 return Optional.empty();
             }
-            each.appendReplacement(line, Matcher.quoteReplacement(value));
+            matcher.appendReplacement(line, Matcher.quoteReplacement(value));
         }
-        return Optional.of(each.appendTail(line).toString());
+        return Optional.of(matcher.appendTail(line).toString());
     }
 
     private static @Nullable String value(Node node, String name) {
@@ -52,9 +54,9 @@ final class NodeFormat {
             case "node" -> Integer.toString(node.id());
             case "host" -> node.host();
             case "port" -> Integer.toString(node.port());
-            case "address" -> Described.address(node);
-            case "status" -> Described.status(node);
-            default -> node.metadata().get(name.substring(METADATA.length()));
+            case "address" -> Formats.address(node);
+            case "status" -> Formats.status(node);
+            default -> node.metadata().get(name.substring(METADATA_PREFIX.length()));
         };
     }
 }

@@ -13,11 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists the nodes. */
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
-        description = "Lists the nodes of the namespace whose lease has not expired.")
+        description = "Lists the namespace's nodes, except those whose lease has expired.")
 final class NodesCommand implements Callable<Integer> {
     private static final List<String> HEADER = List.of("NODE", "ROLE", "STATUS", "ADDRESS", "SEEN", "CAPABILITIES");
 
@@ -30,36 +29,36 @@ final class NodesCommand implements Callable<Integer> {
     @Option(
             names = "--capability",
             paramLabel = "NAME",
-            description = "Lists only nodes with this capability; repeat it for nodes that have several.")
+            description = "Lists only nodes with this capability. Repeat to require several capabilities.")
     private List<String> capabilities = List.of();
 
     @Option(
             names = "--format",
-            paramLabel = "LINE",
+            paramLabel = "TEMPLATE",
             description = {
-                "Prints this line for each node, for other programs. Replaced in it are {node} (the id), {host}, {port},"
-                        + " {address}, {status} and {metadata.KEY}; nodes without that metadata are left out."
+                "Prints each node using this template. Placeholders: {node} (the ID), {host}, {port}, {address},"
+                        + " {status} and {metadata.KEY}. Nodes that lack a metadata key used in the template are skipped."
             })
     private @Nullable String format;
 
     @Override
     public Integer call() {
-        String line = format;
-        if (line != null && output.isJson()) {
-            throw new IllegalArgumentException("--format and --json (expected: one of them)");
+        String template = format;
+        if (template != null && output.isJson()) {
+            throw new IllegalArgumentException("--format and --json are mutually exclusive");
         }
-        NodeFormat formatted = line == null ? null : new NodeFormat(line);
+        NodeFormat nodeFormat = template == null ? null : new NodeFormat(template);
         try (GatewayClient client = gateway.open()) {
             List<Node> nodes = client.nodes().nodes().stream()
                     .filter(node -> node.capabilities().containsAll(capabilities))
                     .toList();
-            if (formatted == null) {
+            if (nodeFormat == null) {
                 print(nodes, client.leader());
             } else {
-                nodes.forEach(node -> formatted.line(node).ifPresent(output::line));
+                nodes.forEach(node -> nodeFormat.line(node).ifPresent(output::line));
             }
         }
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 
     private void print(List<Node> nodes, Leadership leadership) {
@@ -74,7 +73,7 @@ final class NodesCommand implements Callable<Integer> {
     }
 
     private static Map<String, Object> json(Node node, int leader) {
-        Map<String, Object> json = new LinkedHashMap<>(Described.node(node));
+        Map<String, Object> json = new LinkedHashMap<>(Formats.node(node));
         json.put("is_leader", node.id() == leader);
         return json;
     }
@@ -83,9 +82,9 @@ final class NodesCommand implements Callable<Integer> {
         return List.of(
                 Integer.toString(node.id()),
                 node.id() == leader ? "leader" : "",
-                Described.status(node),
-                Described.address(node),
-                Described.ago(node.lastSeen(), now),
+                Formats.status(node),
+                Formats.address(node),
+                Formats.ago(node.lastSeen(), now),
                 String.join(",", node.capabilities()));
     }
 }

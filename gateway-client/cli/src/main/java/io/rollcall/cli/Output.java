@@ -10,15 +10,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints for people, in a table of 80 columns, or for programs, as JSON: one object a line. */
+/**
+ * Prints a command's output as either human-readable text or JSON. In text, tables are limited to 80 columns. In JSON,
+ * each object is on its own line.
+ */
 final class Output {
-    private static final int COLUMNS = 80;
-    private static final String BETWEEN = "  ";
+    private static final int MAX_LINE_LENGTH = 80;
+    private static final String COLUMN_GAP = "  ";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Prints JSON, one object per line.")
     private boolean isJson;
 
     boolean isJson() {
@@ -39,8 +42,8 @@ final class Output {
         }
     }
 
-    /** Prints the object, or what people read. */
-    void either(Map<String, ?> object, String text) {
+    /** Prints {@code object} as JSON if {@code --json} is set, and prints {@code text} otherwise. */
+    void print(Map<String, ?> object, String text) {
         if (isJson) {
             json(object);
         } else {
@@ -48,7 +51,7 @@ final class Output {
         }
     }
 
-    /** Prints rows below a header; the last column is cut where the line would be too long. */
+    /** Prints a table with a header row. Lines that are too long are truncated. */
     void table(List<String> header, List<List<String>> rows) {
         List<List<String>> all = new ArrayList<>();
         all.add(header);
@@ -62,16 +65,16 @@ final class Output {
         for (List<String> row : all) {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
-                text.append(i == 0 ? "" : BETWEEN)
+                text.append(i == 0 ? "" : COLUMN_GAP)
                         .append(row.get(i))
                         .append(" ".repeat(widths[i] - row.get(i).length()));
             }
-            line(cut(text.toString().stripTrailing()));
+            line(truncate(text.toString().stripTrailing()));
         }
     }
 
-    /** Shortens a line to what a terminal shows. */
-    static String cut(String line) {
-        return line.length() <= COLUMNS ? line : line.substring(0, COLUMNS - 1) + "…";
+    /** Truncates a line to 80 columns. */
+    static String truncate(String line) {
+        return line.length() <= MAX_LINE_LENGTH ? line : line.substring(0, MAX_LINE_LENGTH - 1) + "…";
     }
 }

@@ -5,14 +5,14 @@ import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a path; says why a text is none. */
+/** Converts an argument to a path, with a readable error message if the path is invalid. */
 final class PathConverter implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw new TypeConversionException("'" + text + "' is no path: " + e.getReason());
+            throw new TypeConversionException("'" + text + "' is not a valid path: " + e.getReason());
         }
     }
 }

@@ -12,61 +12,71 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The file of a Unix socket that only its owner may connect to (mode 0600), from its first moment on: it is made in a
- * directory that nobody else may enter, and moved from there.
+ * A Unix socket file that only its owner may connect to (mode 0600). The socket is created in a private directory and
+ * then moved into place, so that other users never have a chance to connect.
  */
 final class PrivateSocket {
     private final Path file;
     private final Path parent;
 
-    /** @throws IllegalArgumentException if the file cannot be made, is no socket, or one that somebody listens at */
+    /**
+     * Checks that a socket can be created at the given path. The socket is not created until {@link #bind} is called.
+     *
+     * @throws IllegalArgumentException if the parent directory is not writable, if the path exists but is not a socket,
+     *     or if another process is listening on the socket
+     */
     PrivateSocket(Path file) throws IOException {
         this.file = file.toAbsolutePath().normalize();
         this.parent = this.file.resolveSibling("");
         if (!Files.isWritable(parent)) {
-            throw new IllegalArgumentException(parent + " is no directory that this user may write to");
+            throw new IllegalArgumentException("cannot create the socket: " + parent + " is not a writable directory");
         }
         if (Files.exists(this.file, LinkOption.NOFOLLOW_LINKS)) {
-            requireLeftOver();
+            requireStale();
         }
     }
 
-    /** Starts a server at an address. */
-    interface Start<T> {
-        T at(UnixDomainSocketAddress address) throws IOException;
+    /** Starts a server on the given address. */
+    interface ServerStarter<T> {
+        T start(UnixDomainSocketAddress address) throws IOException;
     }
 
-    /** A relay that was killed leaves its socket, to which nobody can connect any more. */
-    private void requireLeftOver() throws IOException {
+    /**
+     * Throws unless the existing file is a stale socket, meaning that no process listens on it. A relay that is killed
+     * leaves such a socket behind.
+     */
+    private void requireStale() throws IOException {
         if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .isOther()) {
-            throw new IllegalArgumentException(file + " exists and is no socket");
+            throw new IllegalArgumentException(file + " exists and is not a socket; remove it or choose another path");
         }
         try {
             SocketChannel.open(UnixDomainSocketAddress.of(file)).close();
-        } catch (SocketException nobodyListens) {
+        } catch (SocketException noListener) {
             return;
         }
-        throw new IllegalArgumentException(file + " is in use: another process listens there");
+        throw new IllegalArgumentException(file + " is in use by another process");
     }
 
-    /** Starts a server that listens at the file. */
-    <T> T bind(Start<T> start) throws IOException {
+    /** Starts a server that listens on the socket file. */
+    <T> T bind(ServerStarter<T> starter) throws IOException {
         Path directory = Files.createTempDirectory(parent, ".");
-        Path hidden = directory.resolve(parent.relativize(file)); // longer: what fits there fits here
+        // Unix socket paths have a length limit. The temporary path is longer than the final path, so a successful bind
+        // proves that the final path is also short enough for clients to connect to.
+        Path temporary = directory.resolve(parent.relativize(file));
         try {
-            T server = start.at(UnixDomainSocketAddress.of(hidden));
-            Files.setPosixFilePermissions(hidden, PosixFilePermissions.fromString("rw-------"));
-            Files.move(hidden, file, StandardCopyOption.ATOMIC_MOVE);
+            T server = starter.start(UnixDomainSocketAddress.of(temporary));
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             return server;
         } finally {
-            Files.deleteIfExists(hidden);
+            Files.deleteIfExists(temporary);
             Files.delete(directory);
         }
     }
 
     void delete() {
-        // Nothing is lost where it stays: the next relay replaces it.
+        // Ignore a failure to delete the socket file. The next relay that starts will replace the stale socket.
         boolean unused = file.toFile().delete();
     }
 }

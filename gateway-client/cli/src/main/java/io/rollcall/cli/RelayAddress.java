@@ -4,28 +4,30 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a relay listens: one of both. */
+/** The address of an xDS relay: either a Unix socket or a TCP port. */
 final class RelayAddress {
-    /** No other address: others than this machine's users must not read the list. */
+    /**
+     * A TCP relay listens only on this loopback address. The relay does not authenticate its clients, so any other
+     * address would let remote machines read the node list.
+     */
     static final String LOOPBACK = "127.0.0.1";
 
     @Option(
             names = "--socket",
             paramLabel = "FILE",
-            description = "The relay's Unix socket. Only the user who runs the relay may connect.")
+            description = "Unix socket of the relay. Only the user who runs the relay can connect.")
     @Nullable
     Path socket;
 
     @Option(
             names = "--listen",
             paramLabel = "PORT",
-            description =
-                    "The relay's TCP port on 127.0.0.1, for clients without Unix sockets. Every user of this machine"
-                            + " may then read the list of nodes.")
+            description = "TCP port of the relay on 127.0.0.1, for clients that do not support Unix sockets. Any local"
+                    + " user can connect to this port and read the node list.")
     @Nullable
     Integer port;
 
-    /** Returns the address as gRPC's clients take it. */
+    /** Returns the address as a gRPC target. */
     String uri() {
         Path file = socket;
         return file == null

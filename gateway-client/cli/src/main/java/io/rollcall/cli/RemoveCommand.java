@@ -7,12 +7,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Removes a node. */
 @Command(
         name = "remove",
         mixinStandardHelpOptions = true,
-        description = "Removes a node: an operator any of the namespace, a node itself. Its session ends, and does not"
-                + " register again by itself.")
+        description = {
+            "Removes a node and ends its session.",
+            "An operator can remove any node in the namespace, and a node can remove only itself."
+                    + " A removed node does not register again automatically."
+        })
 final class RemoveCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -20,17 +22,17 @@ final class RemoveCommand implements Callable<Integer> {
     @Mixin
     private Output output = new Output();
 
-    @Parameters(paramLabel = "NODE", description = "The node's id.")
+    @Parameters(paramLabel = "NODE", description = "ID of the node to remove.")
     private int node;
 
     @Override
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
             boolean isRemoved = client.remove(node);
-            output.either(
+            output.print(
                     Map.of("node", node, "removed", isRemoved),
-                    isRemoved ? "node " + node + " is removed" : "there is no node " + node);
-            return isRemoved ? ExitCode.DONE : ExitCode.NONE;
+                    isRemoved ? "node " + node + " removed" : "node " + node + " not found");
+            return isRemoved ? ExitCode.OK : ExitCode.NOT_FOUND;
         }
     }
 }

@@ -12,11 +12,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Reports the leader. */
 @Command(
         name = "report-leader",
         mixinStandardHelpOptions = true,
-        description = "Reports who leads, as the node of the credentials, which must be registered.")
+        description = "Reports the cluster's leader. Requires the credentials of a registered node.")
 final class ReportLeaderCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -24,20 +23,23 @@ final class ReportLeaderCommand implements Callable<Integer> {
     @Mixin
     private Output output = new Output();
 
-    @Parameters(paramLabel = "NODE", description = "The leader's id.")
+    @Parameters(paramLabel = "NODE", description = "Node ID of the leader.")
     private int leader;
 
-    @Option(names = "--term", paramLabel = "TERM", description = "The Raft term of the election, 1 or more.")
+    @Option(
+            names = "--term",
+            paramLabel = "TERM",
+            description = "Raft term in which the leader was elected, 1 or higher.")
     private @Nullable Long term;
 
     @Override
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
-            Long elected = term;
-            LeaderReport report =
-                    client.reportLeader(leader, elected == null ? OptionalLong.empty() : OptionalLong.of(elected));
-            output.either(json(report), text(report));
-            return report.accepted() ? ExitCode.DONE : ExitCode.REFUSED;
+            Long electionTerm = term;
+            LeaderReport report = client.reportLeader(
+                    leader, electionTerm == null ? OptionalLong.empty() : OptionalLong.of(electionTerm));
+            output.print(json(report), text(report));
+            return report.accepted() ? ExitCode.OK : ExitCode.REFUSED;
         }
     }
 
@@ -51,8 +53,8 @@ final class ReportLeaderCommand implements Callable<Integer> {
     }
 
     private static String text(LeaderReport report) {
-        String onRecord = report.leaderId() == 0 ? "no leader" : "node " + report.leaderId();
-        return (report.accepted() ? "accepted" : "refused: " + report.message()) + "; on record: " + onRecord
+        String currentLeader = report.leaderId() == 0 ? "none" : "node " + report.leaderId();
+        return (report.accepted() ? "accepted" : "refused: " + report.message()) + "; current leader: " + currentLeader
                 + ", term " + report.term();
     }
 }

@@ -7,12 +7,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lets the cluster be founded again. */
 @Command(
         name = "reset-bootstrap",
         mixinStandardHelpOptions = true,
-        description = "Lets the cluster of the namespace be founded again, in the next epoch, for an operator. The next"
-                + " node that registers is told to found it.")
+        description = {
+            "Starts a new epoch, so that the cluster can be bootstrapped again.",
+            "The next node to register becomes the bootstrap node. Requires operator credentials."
+        })
 final class ResetBootstrapCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -24,20 +25,22 @@ final class ResetBootstrapCommand implements Callable<Integer> {
             names = "--reason",
             required = true,
             paramLabel = "TEXT",
-            description = "Why, for the audit log: 1 to 512 characters.")
+            description = "Reason to record in the audit log, 1 to 512 characters.")
     private String reason = "";
 
-    @Option(names = "--force", description = "Also while members are live; they register again.")
+    @Option(
+            names = "--force",
+            description = "Starts the new epoch even if nodes are still running. Running nodes then register again.")
     private boolean isForced;
 
     @Override
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
-            Revision at = client.resetBootstrap(reason, isForced);
-            output.either(
-                    Described.revision(at),
-                    "epoch " + at.epoch() + " has begun; the next node that registers is told to found the cluster");
+            Revision revision = client.resetBootstrap(reason, isForced);
+            output.print(
+                    Formats.revision(revision),
+                    "epoch " + revision.epoch() + " started; the next node to register bootstraps the cluster");
         }
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 }

@@ -9,8 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Shows counts. */
-@Command(name = "stats", mixinStandardHelpOptions = true, description = "Shows counts of the namespace.")
+@Command(name = "stats", mixinStandardHelpOptions = true, description = "Shows statistics for the namespace.")
 final class StatsCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -28,7 +27,7 @@ final class StatsCommand implements Callable<Integer> {
                 print(client.namespace(), stats);
             }
         }
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 
     private static Map<String, Object> json(String namespace, Stats stats) {
@@ -42,7 +41,7 @@ final class StatsCommand implements Callable<Integer> {
         json.put("term", stats.term());
         json.put("bootstrapped", stats.bootstrapped());
         json.put("uptime_seconds", stats.uptime().toSeconds());
-        json.putAll(Described.revision(stats.at()));
+        json.putAll(Formats.revision(stats.revision()));
         return json;
     }
 
@@ -52,14 +51,14 @@ final class StatsCommand implements Callable<Integer> {
                 List.of(
                         List.of(
                                 "nodes",
-                                stats.total() + " (" + stats.active() + " active, " + stats.suspected()
-                                        + " of them suspected; " + stats.failed() + " failed)"),
-                        List.of("leader", stats.leaderId() == 0 ? "none known" : "node " + stats.leaderId()),
+                                stats.total() + " (" + stats.active() + " active, including " + stats.suspected()
+                                        + " suspected; " + stats.failed() + " failed)"),
+                        List.of("leader", stats.leaderId() == 0 ? "none" : "node " + stats.leaderId()),
                         List.of("term", Long.toString(stats.term())),
-                        List.of("founded", stats.bootstrapped() ? "yes" : "no"),
-                        List.of("epoch", Long.toString(stats.at().epoch())),
-                        List.of("revision", Long.toString(stats.at().number())),
-                        List.of("registry", stats.at().registryId()),
-                        List.of("gateway up", Described.lasting(stats.uptime()))));
+                        List.of("bootstrapped", stats.bootstrapped() ? "yes" : "no"),
+                        List.of("epoch", Long.toString(stats.revision().epoch())),
+                        List.of("revision", Long.toString(stats.revision().number())),
+                        List.of("registry", stats.revision().registryId()),
+                        List.of("gateway uptime", Formats.duration(stats.uptime()))));
     }
 }

@@ -18,15 +18,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Follows the namespace. */
 @Command(
         name = "watch",
         mixinStandardHelpOptions = true,
-        description =
-                "Prints the nodes and the leader, and then each change, until it is interrupted. An outage is shown,"
-                        + " and survived.")
+        description = {
+            "Watches the nodes and the leader for changes.",
+            "Prints the current state and then each change until interrupted. Reconnects after an outage."
+        })
 final class WatchCommand implements Callable<Integer> {
-    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -34,110 +34,115 @@ final class WatchCommand implements Callable<Integer> {
     @Mixin
     private Output output = new Output();
 
-    @Option(names = "--count", paramLabel = "N", description = "Ends after N changes. Default: never.")
+    @Option(names = "--count", paramLabel = "N", description = "Exits after N changes. Default: unlimited.")
     private int count = Integer.MAX_VALUE;
 
     @Override
     public Integer call() throws InterruptedException {
-        UntilEnded ended = new UntilEnded();
+        ShutdownLatch shutdown = new ShutdownLatch();
         try (GatewayClient client = gateway.open()) {
-            client.watch(new Printed(ended));
-            ended.await(client::close);
+            client.watch(new EventPrinter(shutdown));
+            shutdown.await(client::close);
         }
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 
-    /** Prints what happens; on the watch's thread. */
-    private final class Printed implements WatchListener {
-        private final UntilEnded ended;
-        private int changes;
+    /**
+     * Prints watch events, and stops the command after {@code --count} changes. The client library calls this listener
+     * on its event delivery thread.
+     */
+    private final class EventPrinter implements WatchListener {
+        private final ShutdownLatch shutdown;
+        private int changeCount;
 
-        Printed(UntilEnded ended) {
-            this.ended = ended;
+        EventPrinter(ShutdownLatch shutdown) {
+            this.shutdown = shutdown;
         }
 
         @Override
-        public void taken(ClusterView view) {
-            view.nodes().values().forEach(node -> say("node", "node", Described.node(node), nodeText(node)));
+        public void snapshot(ClusterView view) {
+            view.nodes().values().forEach(node -> print("node", "node", Formats.node(node), nodeText(node)));
             view.leaderNode()
-                    .ifPresent(node -> say(
+                    .ifPresent(node -> print(
                             "leader",
                             "leader",
                             node.id(),
                             leaderText(node.id(), view.leader().term())));
-            say(
+            print(
                     "snapshot",
                     "revision",
-                    view.at().number(),
-                    view.nodes().size() + " nodes at revision " + view.at().number() + ", epoch "
-                            + view.at().epoch());
-            if (changes >= count) {
-                ended.end();
+                    view.revision().number(),
+                    view.nodes().size() + " nodes at revision "
+                            + view.revision().number() + ", epoch "
+                            + view.revision().epoch());
+            if (changeCount >= count) {
+                shutdown.stop();
             }
         }
 
         @Override
         public void changed(List<ClusterChange> changed, ClusterView view) {
             for (ClusterChange change : changed) {
-                if (changes < count) {
-                    changes++;
-                    say(change);
+                if (changeCount < count) {
+                    changeCount++;
+                    print(change);
                 }
             }
-            if (changes >= count) {
-                ended.end();
+            if (changeCount >= count) {
+                shutdown.stop();
             }
         }
 
-        private void say(ClusterChange change) {
+        private void print(ClusterChange change) {
             if (change instanceof ClusterChange.NodeChanged it) {
-                say("node", "node", Described.node(it.node()), nodeText(it.node()));
-            } else if (change instanceof ClusterChange.NodeGone it) {
-                say("gone", "node", it.nodeId(), "node " + it.nodeId() + " is gone");
+                print("node", "node", Formats.node(it.node()), nodeText(it.node()));
+            } else if (change instanceof ClusterChange.NodeRemoved it) {
+                print("removed", "node", it.nodeId(), "node " + it.nodeId() + " removed");
             } else if (change instanceof ClusterChange.LeaderChanged it) {
                 int leader = it.leader().nodeId().orElse(0);
-                say("leader", "leader", leader, leaderText(leader, it.leader().term()));
-            } else if (change instanceof ClusterChange.FoundingChanged it) {
-                long epoch = it.founding().epoch();
-                say("bootstrap", "epoch", epoch, foundingText(it.founding()));
+                print("leader", "leader", leader, leaderText(leader, it.leader().term()));
+            } else if (change instanceof ClusterChange.BootstrapChanged it) {
+                long epoch = it.bootstrap().epoch();
+                print("bootstrap", "epoch", epoch, bootstrapText(it.bootstrap()));
             }
         }
 
         @Override
-        public void outage(GatewayException why) {
-            say("outage", "why", String.valueOf(why.getMessage()), "no gateway: " + why.getMessage());
+        public void outage(GatewayException cause) {
+            print("outage", "cause", String.valueOf(cause.getMessage()), "gateway unavailable: " + cause.getMessage());
         }
 
         @Override
         public void recovered() {
-            say("recovered", "why", "", "the gateway answers again");
+            print("recovered", "cause", "", "reconnected to the gateway");
         }
 
-        private void say(String event, String what, Object value, String text) {
+        private void print(String event, String field, Object value, String text) {
             if (output.isJson()) {
                 Map<String, Object> json = new LinkedHashMap<>();
                 json.put("event", event);
-                json.put(what, value);
+                json.put(field, value);
                 output.json(json);
             } else {
-                output.line(Output.cut(CLOCK.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text));
+                output.line(Output.truncate(TIME_FORMAT.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text));
             }
         }
     }
 
     private static String nodeText(Node node) {
-        return "node " + node.id() + " " + Described.status(node) + " at " + Described.address(node) + " "
+        return "node " + node.id() + " " + Formats.status(node) + " at " + Formats.address(node) + " "
                 + String.join(",", node.capabilities());
     }
 
     private static String leaderText(int leader, long term) {
-        return (leader == 0 ? "no leader" : "node " + leader + " leads") + ", term " + term;
+        return (leader == 0 ? "no leader" : "node " + leader + " is the leader") + ", term " + term;
     }
 
-    private static String foundingText(ClusterChange.Founding founding) {
-        String by = founding.nodeId().isPresent()
-                ? "node " + founding.nodeId().getAsInt() + (founding.confirmed() ? " founded" : " is to found")
-                : founding.confirmed() ? "the cluster is founded" : "nobody has founded";
-        return "epoch " + founding.epoch() + ": " + by + (founding.nodeId().isPresent() ? " the cluster" : "");
+    private static String bootstrapText(ClusterChange.BootstrapState bootstrap) {
+        String state = bootstrap.nodeId().isPresent()
+                ? (bootstrap.confirmed() ? "bootstrapped by node " : "waiting to be bootstrapped by node ")
+                        + bootstrap.nodeId().getAsInt()
+                : bootstrap.confirmed() ? "bootstrapped" : "not bootstrapped";
+        return "epoch " + bootstrap.epoch() + ": " + state;
     }
 }

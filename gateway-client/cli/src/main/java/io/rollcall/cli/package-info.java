@@ -1,4 +1,6 @@
-/** The command line: {@code scripts/rollcall}. Each command is a class, named after it. */
+/**
+ * The command-line client, {@code scripts/rollcall}. Each subcommand is implemented by a class with a matching name.
+ */
 @NullMarked
 package io.rollcall.cli;
 

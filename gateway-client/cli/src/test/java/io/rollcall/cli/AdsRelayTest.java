@@ -25,10 +25,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the relay passes on, between a client and a gateway that are bare gRPC. */
+/** Checks what the relay forwards between a plain gRPC client and a fake gateway. */
 @Timeout(90)
 class AdsRelayTest implements AdsRelay.Listener {
-    /** Held, or its level would be forgotten with it: streams that are cut off are no news here. */
+    /**
+     * gRPC's logger, which is turned off because these tests abort streams on purpose. It is held in a field so that it
+     * is not garbage collected, which would reset its level.
+     */
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
     static {
@@ -38,12 +41,12 @@ class AdsRelayTest implements AdsRelay.Listener {
     private static final Metadata.Key<String> PUSHBACK =
             Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** What the gateway saw of the stream: its call, and then what came on it. */
+    /** Holds the fake gateway's server call. Completed when the relay opens its first stream. */
     private final CompletableFuture<ServerCall<byte[], byte[]>> call = new CompletableFuture<>();
 
     private final BlockingQueue<String> atGateway = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> atClient = new LinkedBlockingQueue<>();
-    private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> listenerEvents = new LinkedBlockingQueue<>();
 
     private Server gateway;
     private ManagedChannel toGateway;
@@ -96,7 +99,7 @@ class AdsRelayTest implements AdsRelay.Listener {
 
             @Override
             public void onCancel() {
-                atGateway.add("cancelled");
+                atGateway.add("canceled");
             }
         };
     }
@@ -105,7 +108,7 @@ class AdsRelayTest implements AdsRelay.Listener {
         return Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    /** Opens a stream that reads nothing until asked. */
+    /** Opens a stream to the relay. The stream receives no messages until the caller requests them. */
     private ClientCall<byte[], byte[]> open() {
         ClientCall<byte[], byte[]> stream = toRelay.newCall(AdsRelay.STREAM, CallOptions.DEFAULT);
         Metadata headers = new Metadata();
@@ -127,17 +130,17 @@ class AdsRelayTest implements AdsRelay.Listener {
     }
 
     @Override
-    public void answered() {
-        heard.add("answered");
+    public void onResponse() {
+        listenerEvents.add("response");
     }
 
     @Override
-    public void refused(String why) {
-        heard.add(why);
+    public void onFailure(String reason) {
+        listenerEvents.add(reason);
     }
 
     @Test
-    void messages_pass_andTheEndWithItsTrailers_butNotTheClientsHeaders() throws Exception {
+    void messagesStatusAndTrailers_areForwarded_butClientHeadersAreNot() throws Exception {
         ClientCall<byte[], byte[]> stream = open();
         stream.request(10);
         stream.sendMessage("one".getBytes(UTF_8));
@@ -153,46 +156,51 @@ class AdsRelayTest implements AdsRelay.Listener {
         trailers.put(PUSHBACK, "7000");
         call.get().close(Status.UNAVAILABLE.withDescription("later"), trailers);
         assertThat(atClient.take()).isEqualTo("UNAVAILABLE later 7000");
-        assertThat(heard).as("a stream that was answered ends often").containsExactly("answered");
+        assertThat(listenerEvents)
+                .as("closing a stream after a response is not reported as a failure")
+                .containsExactly("response");
     }
 
     @Test
-    void aStreamThatIsRefused_isReported_andOneThatItsClientEnds_isNot() throws Exception {
+    void aRefusedStream_isReported_butAClientCancellationIsNot() throws Exception {
         open().request(1);
-        call.get().close(Status.UNAUTHENTICATED.withDescription("withdrawn"), new Metadata());
-        assertThat(atClient.take()).startsWith("UNAUTHENTICATED withdrawn");
-        assertThat(heard.take()).isEqualTo("withdrawn");
+        call.get().close(Status.UNAUTHENTICATED.withDescription("revoked"), new Metadata());
+        assertThat(atClient.take()).startsWith("UNAUTHENTICATED revoked");
+        assertThat(listenerEvents.take()).isEqualTo("revoked");
         atGateway.clear();
 
         ClientCall<byte[], byte[]> stream = open();
         assertThat(atGateway.take()).startsWith("authorization");
         stream.cancel("enough", null);
-        assertThat(atGateway.take()).isEqualTo("cancelled");
-        assertThat(heard).isEmpty();
+        assertThat(atGateway.take()).isEqualTo("canceled");
+        assertThat(listenerEvents).isEmpty();
     }
 
-    /** Planted bug: the relay asks for the next message whether or not its client has room for it. */
+    /**
+     * Verifies that the relay stops reading from the gateway while the relay's client is not ready for more messages.
+     */
     @Test
-    void aClientThatDoesNotRead_holdsUpTheGateway_notTheRelaysMemory() throws Exception {
+    void aClientThatDoesNotRead_appliesBackpressureToTheGateway() throws Exception {
         ClientCall<byte[], byte[]> client = open();
         client.request(1);
         ServerCall<byte[], byte[]> stream = call.get();
         assertThat(atGateway.take()).startsWith("authorization");
-        int most = 1_000;
+        int maxMessages = 1_000;
         byte[] response = new byte[1 << 16];
         int sent = 0;
-        for (int waited = 0; waited < 100 && sent < most; ) {
+        for (int idleRounds = 0; idleRounds < 100 && sent < maxMessages; ) {
             if (stream.isReady()) {
                 stream.sendMessage(response);
                 sent++;
-                waited = 0;
+                idleRounds = 0;
             } else {
-                waited++;
-                // A window update from the relay would travel on the same connection as this request.
+                idleRounds++;
+                // Give any pending HTTP/2 window update from the relay time to reach the gateway. Instead of sleeping,
+                // send a message over the same connection and wait until the gateway receives the message.
                 client.sendMessage("ping".getBytes(UTF_8));
                 assertThat(atGateway.take()).isEqualTo("ping");
             }
         }
-        assertThat(sent).isLessThan(most);
+        assertThat(sent).isLessThan(maxMessages);
     }
 }

@@ -7,11 +7,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The command line shows what the client can do: it knows neither gRPC, but for the relay, nor the messages on the wire. */
+/** Checks that the command line uses only the client's public API. Only the xDS relay may depend on gRPC directly. */
 @AnalyzeClasses(packages = "io.rollcall.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule needsTheClientAlone = classes()
+    static final ArchRule cli_dependsOnlyOnTheClientApi = classes()
             .that()
             .doNotBelongToAnyOf(AdsRelay.class)
             .should()

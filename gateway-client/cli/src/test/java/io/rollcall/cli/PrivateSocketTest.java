@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever may connect to a relay's socket reads the list of nodes. */
+/** Checks the permissions of the relay's socket, because anyone who can connect to it can read the node list. */
 class PrivateSocketTest {
     @TempDir
     private Path dir;
@@ -23,13 +23,13 @@ class PrivateSocketTest {
     }
 
     @Test
-    void onlyItsOwner_mayConnect() throws Exception {
+    void theSocket_isAccessibleOnlyToItsOwner() throws Exception {
         Path file = dir.resolve("xds.sock");
         PrivateSocket socket = new PrivateSocket(file);
         try (ServerSocketChannel server = socket.bind(address -> {
             Path directory = address.getPath().toAbsolutePath().getParent();
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
-                    .as("where it is made")
+                    .as("permissions of the temporary directory")
                     .isEqualTo("rwx------");
             return listen(address);
         })) {
@@ -42,25 +42,26 @@ class PrivateSocketTest {
             }
             assertThatThrownBy(() -> new PrivateSocket(file))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage(file + " is in use: another process listens there");
+                    .hasMessage(file + " is in use by another process");
         }
         socket.delete();
         assertThat(file).doesNotExist();
     }
 
     @Test
-    void aSocketThatNobodyListensAt_isReplaced_andAnotherFileIsNot() throws Exception {
+    void aStaleSocket_isReplaced_butARegularFileIsNot() throws Exception {
         Path file = dir.resolve("xds.sock");
         listen(UnixDomainSocketAddress.of(file)).close();
-        assertThat(file).as("left over").exists();
+        assertThat(file).as("the stale socket").exists();
         try (ServerSocketChannel server = new PrivateSocket(file).bind(PrivateSocketTest::listen)) {
             SocketChannel.open(UnixDomainSocketAddress.of(file)).close();
             assertThat(server.isOpen()).isTrue();
         }
         Path other = Files.writeString(dir.resolve("notes"), "mine");
-        assertThatThrownBy(() -> new PrivateSocket(other)).hasMessage(other + " exists and is no socket");
+        assertThatThrownBy(() -> new PrivateSocket(other))
+                .hasMessage(other + " exists and is not a socket; remove it or choose another path");
         assertThat(other).hasContent("mine");
         assertThatThrownBy(() -> new PrivateSocket(dir.resolve("nowhere/xds.sock")))
-                .hasMessage(dir.resolve("nowhere") + " is no directory that this user may write to");
+                .hasMessage("cannot create the socket: " + dir.resolve("nowhere") + " is not a writable directory");
     }
 }

@@ -3,10 +3,13 @@ package io.rollcall.client;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** The wait after a failure: from a quarter second, doubled each time, half of it random. One thread. */
+/**
+ * Exponential backoff that starts at 250 ms and doubles after each failure. Jitter shortens each delay by up to half.
+ * Not thread-safe.
+ */
 final class Backoff {
 
-    private static final Duration FIRST = Duration.ofMillis(250);
+    private static final Duration INITIAL_DELAY = Duration.ofMillis(250);
 
     private final RandomGenerator random;
     private int failures;
@@ -15,11 +18,18 @@ final class Backoff {
         this.random = random;
     }
 
-    /** @param longest the longest wait, unless the gateway asks for more */
-    Duration next(GatewayException failure, Duration longest) {
-        long millis = Math.min(longest.toMillis(), FIRST.toMillis() << Math.min(failures++, 20));
-        Duration wait = Duration.ofMillis(Math.round(millis * (0.5 + random.nextDouble() / 2)));
-        return failure.retryAfter().filter(asked -> asked.compareTo(wait) > 0).orElse(wait);
+    /**
+     * Returns the delay before the next attempt. This is the longer of the current backoff and the retry delay that the
+     * gateway requested in {@code failure}.
+     *
+     * @param maxDelay the upper bound on the backoff. It does not limit a delay that the gateway requested.
+     */
+    Duration next(GatewayException failure, Duration maxDelay) {
+        long millis = Math.min(maxDelay.toMillis(), INITIAL_DELAY.toMillis() << Math.min(failures++, 20));
+        Duration delay = Duration.ofMillis(Math.round(millis * (0.5 + random.nextDouble() / 2)));
+        return failure.retryAfter()
+                .filter(requested -> requested.compareTo(delay) > 0)
+                .orElse(delay);
     }
 
     void reset() {

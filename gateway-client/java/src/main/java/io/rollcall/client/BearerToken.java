@@ -19,39 +19,47 @@ import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 /**
- * Sends the token file's content with each call, unless the token has ended. It appears in no message, log line or {@code
- * toString}.
+ * Call credentials that send the content of the token file with each call. If the token has expired, the call fails
+ * without being sent. The token never appears in a message, a log line or {@code toString}.
  */
 final class BearerToken extends CallCredentials {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    /** RFC 6750 §2.1. */
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
-
-    /** What the gateway allows the clocks to differ. */
-    private static final Duration SKEW = Duration.ofSeconds(30);
-
-    private final Reloading<Header> header;
+    /** The syntax of a bearer token (RFC 6750 §2.1). */
+    private static final Pattern TOKEN_PATTERN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
     /**
-     * @param certificate the one that it is sent with; a token of another one is for the next connection (RFC 8705)
-     * @throws CredentialsException if the file holds no token, or that of another certificate
+     * The clock skew that the gateway tolerates. The client keeps sending a token for this long after the token
+     * expires.
+     */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(30);
+
+    private final ReloadingSupplier<Header> header;
+
+    /**
+     * Loads the token from the given file.
+     *
+     * @param certificate the client certificate of the connections that will carry the token. The gateway refuses a
+     *     token that is bound to any other certificate (RFC 8705). If such a token is later written to the file, the
+     *     new token is ignored and the previous token stays in use.
+     * @throws CredentialsException if the file contains no token, or a token that is bound to a different certificate
      */
     BearerToken(Path file, X509Certificate certificate) {
         String thumbprint = thumbprint(certificate);
-        this.header = new Reloading<>(List.of(file), () -> read(file, thumbprint));
+        this.header = new ReloadingSupplier<>(List.of(file), () -> read(file, thumbprint));
     }
 
     private static Header read(Path file, String thumbprint) {
         String token = new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip();
-        if (!FORM.matcher(token).matches()) {
-            throw new CredentialsException(file + " holds no token (expected: one line, a signed JWT)");
+        if (!TOKEN_PATTERN.matcher(token).matches()) {
+            throw new CredentialsException(file + " does not contain a token (expected: one line, a signed JWT)");
         }
         JwtClaims claims = JwtClaims.of(token);
         if (!claims.boundTo().orElse(thumbprint).equals(thumbprint)) {
             throw new CredentialsException(
-                    file + " is bound to another certificate (expected: cnf.x5t#S256 " + thumbprint + ")");
+                    file + " is bound to another certificate (expected: a token issued for this client's certificate;"
+                            + " the token's cnf.x5t#S256 claim must be " + thumbprint + ")");
         }
         return new Header("Bearer " + token, claims.validity(file, Instant.now()));
     }
@@ -61,11 +69,11 @@ final class BearerToken extends CallCredentials {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
         } catch (NoSuchAlgorithmException | CertificateEncodingException e) {
-            throw new IllegalStateException("every JDK has SHA-256, and the certificate was read from DER", e);
+            throw new IllegalStateException("cannot compute the certificate's SHA-256 thumbprint", e);
         }
     }
 
-    /** Returns how long the token is valid, if it says so. */
+    /** Returns the token's validity period, or empty if the token has no readable expiry. */
     Optional<Validity> validity() {
         return header.get().validity;
     }
@@ -73,22 +81,26 @@ final class BearerToken extends CallCredentials {
     @Override
     public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
         if (call.getSecurityLevel() != SecurityLevel.PRIVACY_AND_INTEGRITY) {
-            applier.fail(Status.UNAUTHENTICATED.withDescription("a token is never sent in the clear"));
+            applier.fail(
+                    Status.UNAUTHENTICATED.withDescription("refusing to send a token over an unencrypted connection"));
             return;
         }
-        Header now = header.get();
-        Optional<Validity> ended =
-                now.validity.filter(validity -> validity.end().plus(SKEW).isBefore(Instant.now()));
-        if (ended.isPresent()) {
-            applier.fail(Status.UNAUTHENTICATED.withDescription(ended.get().ended()));
+        Header current = header.get();
+        Optional<Validity> expired = current.validity.filter(
+                validity -> validity.expiresAt().plus(CLOCK_SKEW).isBefore(Instant.now()));
+        if (expired.isPresent()) {
+            applier.fail(Status.UNAUTHENTICATED.withDescription(expired.get().expiredMessage()));
             return;
         }
         Metadata headers = new Metadata();
-        headers.put(AUTHORIZATION, now.value);
+        headers.put(AUTHORIZATION, current.value);
         applier.apply(headers);
     }
 
-    /** Not a record, whose {@code toString} would print the token. */
+    /**
+     * Holds the value of the authorization header. This class is not a record, because a record's generated
+     * {@code toString} would reveal the token.
+     */
     private static final class Header {
         private final String value;
         private final Optional<Validity> validity;

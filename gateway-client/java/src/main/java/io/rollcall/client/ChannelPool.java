@@ -19,32 +19,38 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channels to a registry's addresses: one is preferred until it fails, then the next; after five minutes the first is
- * tried again. After a change of
- * credentials new calls use new connections, and the old ones close after their last call. Any thread; guarded by this.
+ * Holds one gRPC channel for each configured gateway address. Calls use the preferred address until it fails, at which
+ * point the next address becomes preferred. About five minutes after such a failover, the pool probes the first
+ * (primary) address. If the primary responds, the pool switches back to it.
+ *
+ * <p>When the credentials change, new calls use new connections, and the old connections close after their last call.
+ * Thread-safe: mutable state is guarded by {@code this}.
  */
 final class ChannelPool implements AutoCloseable {
 
-    private static final Duration HOME_AFTER = Duration.ofMinutes(5);
-    private static final long HEALTH_MILLIS = 2_000;
+    private static final Duration FAILBACK_DELAY = Duration.ofMinutes(5);
+    private static final long HEALTH_CHECK_TIMEOUT_MILLIS = 2_000;
 
     private final List<Target> targets;
     private final Supplier<? extends Dialer> dialers;
     private final Supplier<List<String>> stamps;
     private final RandomGenerator random;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     private final Map<Target, ServerChannel> channels = new HashMap<>();
     private @Nullable Dialer current;
     private int preferred;
-    /** When the first address is tried again, if another one is preferred. */
-    private long homeAgainAt;
+    /**
+     * The time of the next probe of the primary address, as a {@code nanoTime} value. Used only after a failover to
+     * another address.
+     */
+    private long nextProbeAt;
 
-    private boolean isTryingHome;
+    private boolean isProbing;
     private boolean closed;
 
     /**
-     * @param targets the one to prefer first
-     * @param stamps changes when a file of the credentials does
+     * @param targets the addresses, in order of preference
+     * @param stamps supplies a value that changes whenever a credential file changes
      */
     ChannelPool(
             List<Target> targets,
@@ -59,77 +65,89 @@ final class ChannelPool implements AutoCloseable {
             Supplier<? extends Dialer> dialers,
             Supplier<List<String>> stamps,
             RandomGenerator random,
-            LongSupplier nanos) {
+            LongSupplier nanoClock) {
         this.targets = List.copyOf(targets);
         this.dialers = dialers;
         this.stamps = stamps;
         this.random = random;
-        this.nanos = nanos;
+        this.nanoClock = nanoClock;
     }
 
-    /** Returns what changes when a file of the credentials does. */
+    /** Returns a value that changes whenever a credential file changes. */
     List<String> stamps() {
         return stamps.get();
     }
 
-    /** Returns how long the caller's certificate and token are valid. */
+    /** Returns the validity periods of the client's certificate and token. */
     List<Validity> credentials() {
         return dialers.get().credentials();
     }
 
-    /** @throws IllegalStateException if the client was closed */
+    /**
+     * Returns the channel to the preferred address. If the credentials have changed, all existing channels are replaced
+     * first.
+     *
+     * @throws IllegalStateException if the client was closed
+     */
     synchronized ServerChannel preferred() {
         if (closed) {
             throw new IllegalStateException("the client is closed");
         }
-        Dialer now = dialers.get();
-        if (now != current) {
+        Dialer dialer = dialers.get();
+        if (dialer != current) {
             channels.values().forEach(ServerChannel::retire);
             channels.clear();
-            current = now;
+            current = dialer;
         }
         return channelTo(targets.get(preferred));
     }
 
-    /** Makes the next address preferred, unless another caller already has. */
-    synchronized void turnAwayFrom(ServerChannel server) {
+    /**
+     * Fails over from {@code server} to the next address in the list. Does nothing if {@code server} is no longer the
+     * preferred channel, for example because another thread has already failed over.
+     */
+    synchronized void failOverFrom(ServerChannel server) {
         if (channels.get(targets.get(preferred)) == server) {
             if (preferred == 0) {
-                homeAgainLater();
+                scheduleProbe();
             }
             preferred = (preferred + 1) % targets.size();
         }
     }
 
-    private void homeAgainLater() {
-        homeAgainAt = nanos.getAsLong() + Math.round(HOME_AFTER.toNanos() * (0.8 + random.nextDouble() * 0.4));
+    private void scheduleProbe() {
+        nextProbeAt = nanoClock.getAsLong() + Math.round(FAILBACK_DELAY.toNanos() * (0.8 + random.nextDouble() * 0.4));
     }
 
-    /** Asks for the health of the first address, if another one has been preferred for a while; does not wait. */
-    void tryHome() {
-        ServerChannel home;
+    /**
+     * Starts an asynchronous health check (probe) of the primary address if one is due. Does nothing unless the pool
+     * has failed over to another address.
+     */
+    void probePrimaryIfDue() {
+        ServerChannel primary;
         synchronized (this) {
-            if (closed || preferred == 0 || isTryingHome || nanos.getAsLong() - homeAgainAt < 0) {
+            if (closed || preferred == 0 || isProbing || nanoClock.getAsLong() - nextProbeAt < 0) {
                 return;
             }
-            isTryingHome = true;
-            home = channelTo(targets.get(0));
+            isProbing = true;
+            primary = channelTo(targets.get(0));
         }
         ClientCalls.asyncUnaryCall(
-                home.channel()
+                primary.channel()
                         .newCall(
                                 GatewayServiceGrpc.getHealthCheckMethod(),
-                                CallOptions.DEFAULT.withDeadlineAfter(HEALTH_MILLIS, TimeUnit.MILLISECONDS)),
+                                CallOptions.DEFAULT.withDeadlineAfter(
+                                        HEALTH_CHECK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)),
                 HealthCheckRequest.getDefaultInstance(),
                 new StreamObserver<HealthCheckResponse>() {
                     @Override
-                    public void onNext(HealthCheckResponse answer) {
-                        goHome(true);
+                    public void onNext(HealthCheckResponse response) {
+                        onProbeResult(true);
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        goHome(false);
+                        onProbeResult(false);
                     }
 
                     @Override
@@ -137,26 +155,30 @@ final class ChannelPool implements AutoCloseable {
                 });
     }
 
-    /** Ends the streams of the other address, so that they go on at the first. */
-    private void goHome(boolean isServing) {
-        ServerChannel left = null;
+    /**
+     * Handles the result of probing the primary address. If the primary is serving, it becomes the preferred address
+     * again, and streams on the fallback address are canceled so that they reopen on the primary. If the primary is not
+     * serving, another probe is scheduled.
+     */
+    private void onProbeResult(boolean isServing) {
+        ServerChannel previous = null;
         synchronized (this) {
-            isTryingHome = false;
+            isProbing = false;
             if (!isServing) {
-                homeAgainLater();
+                scheduleProbe();
             } else if (preferred != 0 && !closed) {
-                left = channels.remove(targets.get(preferred));
+                previous = channels.remove(targets.get(preferred));
                 preferred = 0;
             }
         }
-        if (left != null) {
-            left.retire();
+        if (previous != null) {
+            previous.retire();
         }
     }
 
     private ServerChannel channelTo(Target target) {
-        Dialer now = Objects.requireNonNull(current, "a call was made before");
-        return channels.computeIfAbsent(target, to -> new ServerChannel(to, now));
+        Dialer dialer = Objects.requireNonNull(current, "preferred() must be called first");
+        return channels.computeIfAbsent(target, address -> new ServerChannel(address, dialer));
     }
 
     int size() {
@@ -171,6 +193,6 @@ final class ChannelPool implements AutoCloseable {
             open = new ArrayList<>(channels.values());
             channels.clear();
         }
-        open.forEach(ServerChannel::hangUp);
+        open.forEach(ServerChannel::shutdownNow);
     }
 }

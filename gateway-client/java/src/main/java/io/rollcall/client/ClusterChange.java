@@ -5,30 +5,36 @@ import io.rollcall.v1.WatchChange;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** One change of a namespace, received by a {@link ClusterWatch}: exactly one revision. */
+/** A change to a namespace, as received by a {@link ClusterWatch}. Each change corresponds to exactly one revision. */
 public sealed interface ClusterChange {
 
-    /** Returns the revision, one more than that of the previous change. */
+    /** Returns the revision of this change. Each change's revision is the previous change's revision plus one. */
     long revision();
 
     /** A node registered, or its status or details changed. */
     record NodeChanged(long revision, Node node) implements ClusterChange {}
 
-    /** A node is no longer listed. */
-    record NodeGone(long revision, int nodeId) implements ClusterChange {}
-
-    /** A new leader, the loss of the leader, a newer term or a conflict. */
-    record LeaderChanged(long revision, Leader leader) implements ClusterChange {}
-
-    /** The founding of the cluster was granted, transferred, confirmed or reset by an operator. */
-    record FoundingChanged(long revision, Founding founding) implements ClusterChange {}
+    /** A node was removed from the namespace's node list. */
+    record NodeRemoved(long revision, int nodeId) implements ClusterChange {}
 
     /**
-     * The leader, as reported by the members.
+     * The leader state changed: a new leader was recorded, the leader was lost, the Raft term increased, or two nodes
+     * were reported as leader for the same term.
+     */
+    record LeaderChanged(long revision, Leader leader) implements ClusterChange {}
+
+    /**
+     * The bootstrap grant, which allows one node to create the cluster, has changed. The grant was given to a node,
+     * moved to another node, confirmed as final, or reset by an operator.
+     */
+    record BootstrapChanged(long revision, BootstrapState bootstrap) implements ClusterChange {}
+
+    /**
+     * The cluster's leader, as reported to the gateway by the cluster's nodes.
      *
-     * @param nodeId the leader's id; empty: unknown
-     * @param term the Raft term on record; 0: none. It stays when the leader's lease ends
-     * @param conflict set if another node was reported for the same term
+     * @param nodeId the leader's id, or empty if no leader is known
+     * @param term the recorded Raft term, or 0 if there is none. The term is kept when the leader's lease expires.
+     * @param conflict present if two different nodes were reported as leader for this term
      */
     record Leader(OptionalInt nodeId, long term, Optional<Leadership.Conflict> conflict) {
 
@@ -41,28 +47,31 @@ public sealed interface ClusterChange {
     }
 
     /**
-     * The founding of the cluster.
+     * The bootstrap state of the cluster.
      *
-     * @param epoch counts the foundings
-     * @param nodeId the node told to found it; empty: none, or unknown
-     * @param confirmed final: no other node is told to found in this epoch
+     * @param epoch the bootstrap epoch, which increases each time the cluster is to be bootstrapped again
+     * @param nodeId the id of the bootstrap node, or empty if there is no bootstrap node or its id is unknown
+     * @param confirmed whether the choice of bootstrap node is final, so that no other node can bootstrap the cluster
+     *     in this epoch
      */
-    record Founding(long epoch, OptionalInt nodeId, boolean confirmed) {
+    record BootstrapState(long epoch, OptionalInt nodeId, boolean confirmed) {
 
-        static Founding of(io.rollcall.v1.BootstrapState state) {
-            return new Founding(state.getEpoch(), idOf(state.getFounderId()), state.getConfirmed());
+        static BootstrapState of(io.rollcall.v1.BootstrapState state) {
+            return new BootstrapState(state.getEpoch(), idOf(state.getBootstrapNodeId()), state.getConfirmed());
         }
     }
 
-    /** Converts a change; empty for a kind that only newer clients know. */
+    /**
+     * Converts a change from its wire form. Returns empty if this client version does not recognize the kind of change.
+     */
     static Optional<ClusterChange> of(WatchChange change) {
         long revision = change.getRevision();
         return Optional.ofNullable(
                 switch (change.getChangeCase()) {
                     case NODE -> new NodeChanged(revision, Node.of(change.getNode()));
-                    case GONE -> new NodeGone(revision, change.getGone());
+                    case REMOVED_NODE_ID -> new NodeRemoved(revision, change.getRemovedNodeId());
                     case LEADER -> new LeaderChanged(revision, Leader.of(change.getLeader()));
-                    case BOOTSTRAP -> new FoundingChanged(revision, Founding.of(change.getBootstrap()));
+                    case BOOTSTRAP -> new BootstrapChanged(revision, BootstrapState.of(change.getBootstrap()));
                     case CHANGE_NOT_SET -> null;
                 });
     }

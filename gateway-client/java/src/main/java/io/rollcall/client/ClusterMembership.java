@@ -6,22 +6,26 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node that implements {@link GatewayDiscovery} holds: its client and, once it has joined, its session. Any thread;
- * guarded by this.
+ * Holds the state that the {@link GatewayDiscovery} mixin needs: the node's client and, after the node has joined, the
+ * node's session. Thread-safe.
  */
 public final class ClusterMembership {
     private final GatewayClient client;
     private @Nullable NodeSession session;
 
-    /** @param client stays open when the node leaves; its owner closes it */
+    /**
+     * Creates the state for a node that has not joined yet.
+     *
+     * @param client the client to use. It stays open when the node leaves, so the caller must close it.
+     */
     public ClusterMembership(GatewayClient client) {
         this.client = client;
     }
 
     synchronized NodeSession join(NodeDescription description, SessionListener listener) {
-        NodeSession open = session;
-        if (open != null && !open.state().isOver()) {
-            throw new IllegalStateException("node " + open.nodeId() + " has joined already");
+        NodeSession current = session;
+        if (current != null && !current.state().isTerminal()) {
+            throw new IllegalStateException("node " + current.nodeId() + " has already joined the cluster");
         }
         NodeSession joined = client.register(description, listener);
         session = joined;
@@ -40,25 +44,25 @@ public final class ClusterMembership {
         return session != null && session.isBootstrap();
     }
 
-    LeaderReport report(int leaderId, OptionalLong term) {
-        NodeSession open;
+    LeaderReport reportLeader(int leaderId, OptionalLong term) {
+        NodeSession current;
         synchronized (this) {
-            open = session;
+            current = session;
         }
-        if (open == null) {
-            throw new IllegalStateException("this node has not joined");
+        if (current == null) {
+            throw new IllegalStateException("this node has not joined the cluster; call joinCluster() first");
         }
-        return open.reportLeader(leaderId, term);
+        return current.reportLeader(leaderId, term);
     }
 
     void leave() {
-        NodeSession open;
+        NodeSession current;
         synchronized (this) {
-            open = session;
+            current = session;
             session = null;
         }
-        if (open != null) {
-            open.close();
+        if (current != null) {
+            current.close();
         }
     }
 }

@@ -13,179 +13,188 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A self-updating view of the namespace. After a lost connection it resumes; if the gateway no longer has the changes
- * since, it takes a new snapshot. Until then the old view stays readable.
+ * A view of the namespace that updates automatically. After a lost connection, the watch resumes from its last
+ * revision. If the gateway no longer retains the changes since that revision, the watch loads a new snapshot. The old
+ * view stays readable in the meantime.
  *
- * <p>All methods may be called from any thread. While the stream is open, one daemon thread reads it and calls the {@link
- * WatchListener}.
+ * <p>All methods may be called from any thread. While the stream is open, one daemon thread reads it and calls the
+ * {@link WatchListener}.
  */
 public final class ClusterWatch implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterWatch.class);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
     private final RetryingCalls calls;
     private final WatchListener listener;
-    private final SessionTime time;
+    private final SessionScheduler scheduler;
     private final Backoff backoff;
-    private final LongPause longPause;
-    private final Consumer<ClusterWatch> whenClosed;
-    private final WatchedCluster cluster = new WatchedCluster();
+    private final LongBackoff longBackoff;
+    private final Consumer<ClusterWatch> onClose;
+    private final ViewAssembler assembler = new ViewAssembler();
     private volatile boolean isClosed;
-    /** By {@link SessionTime#nanoTime}. */
+    /** When the last message arrived from the gateway, as a {@link SessionScheduler#nanoTime} value. */
     private volatile long confirmedAt;
 
-    /** Fields from here on belong to the watch's thread. False: the next stream begins with a snapshot. */
-    private boolean trusted = true;
+    /**
+     * Whether the next stream may resume from the current view's revision. If false, the stream must start with a
+     * snapshot. Accessed only by the watch's thread.
+     */
+    private boolean canResume = true;
 
-    private boolean inTrouble;
+    /**
+     * Whether the listener has been notified of an outage that has not ended yet. Accessed only by the watch's thread.
+     */
+    private boolean inOutage;
 
     ClusterWatch(
             RetryingCalls calls,
             WatchListener listener,
-            SessionTime time,
+            SessionScheduler scheduler,
             RandomGenerator random,
-            Consumer<ClusterWatch> whenClosed) {
+            Consumer<ClusterWatch> onClose) {
         this.calls = calls;
-        this.listener = safe(listener);
-        this.time = time;
+        this.listener = catchingExceptions(listener);
+        this.scheduler = scheduler;
         this.backoff = new Backoff(random);
-        this.longPause = new LongPause(time, random, calls::credentialStamps);
-        this.whenClosed = whenClosed;
+        this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
+        this.onClose = onClose;
     }
 
     void start() {
-        time.next(Duration.ZERO, this::follow);
+        scheduler.schedule(Duration.ZERO, this::runStream);
     }
 
-    /** Returns the current view; empty until the first snapshot is complete. Never blocks. */
+    /** Returns the current view, or empty until the first snapshot is complete. Never blocks. */
     public Optional<ClusterView> view() {
-        return Optional.ofNullable(cluster.view());
+        return Optional.ofNullable(assembler.view());
     }
 
     /**
-     * Returns how old the view is: the time since the gateway last said that it is the present state, which it does every
-     * 20 s where nothing changes. Empty until the first snapshot is complete.
+     * Returns the time since the gateway last confirmed that the view is current. If nothing changes, the gateway sends
+     * a confirmation every 20 s. Returns empty until the first snapshot is complete.
      */
     public Optional<Duration> age() {
-        return view().map(known -> Duration.ofNanos(Math.max(0, time.nanoTime() - confirmedAt)));
+        return view().map(view -> Duration.ofNanos(Math.max(0, scheduler.nanoTime() - confirmedAt)));
     }
 
-    /** Follows one stream to its end and schedules the next one. Never throws. */
-    private void follow() {
+    /** Opens a watch stream and processes its messages. When the stream closes, schedules a reconnect. Never throws. */
+    private void runStream() {
         if (isClosed) {
             return;
         }
-        GatewayException why;
+        GatewayException cause;
         List<String> stamps = calls.credentialStamps();
         try {
-            calls.stream(GatewayServiceGrpc.getWatchNodesMethod(), cluster.begin(trusted), this::take);
-            why = GatewayException.from(Status.UNAVAILABLE
-                    .withDescription("the gateway ended the stream")
+            calls.stream(GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), this::onMessage);
+            cause = GatewayException.from(Status.UNAVAILABLE
+                    .withDescription("the gateway closed the stream")
                     .asRuntimeException());
-        } catch (WatchedCluster.GapException e) {
-            log.warn("The gateway left something out of a watch, which takes its view anew: {}", e.getMessage());
-            trusted = false;
-            why = GatewayException.from(
+        } catch (ViewAssembler.GapException e) {
+            log.warn("The watch stream is inconsistent ({}); requesting a new snapshot", e.getMessage());
+            canResume = false;
+            cause = GatewayException.from(
                     Status.DATA_LOSS.withDescription(e.getMessage()).asRuntimeException());
         } catch (GatewayException e) {
-            why = e;
+            cause = e;
         } catch (RuntimeException e) {
             if (!isClosed) {
-                log.error("A watch's stream failed; the watch goes on", e);
+                log.error("Unexpected error in the watch stream; retrying", e);
             }
-            why = GatewayException.from(Status.INTERNAL.withCause(e).asRuntimeException());
+            cause = GatewayException.from(Status.INTERNAL.withCause(e).asRuntimeException());
         }
         if (!isClosed) {
-            troubledBy(why);
-            if (why.needsMending()) {
-                longPause.before(stamps, this::follow);
+            reportOutage(cause);
+            if (cause.needsIntervention()) {
+                longBackoff.schedule(stamps, this::runStream);
             } else {
-                time.next(backoff.next(why, LONGEST_PAUSE), this::follow);
+                scheduler.schedule(backoff.next(cause, MAX_BACKOFF), this::runStream);
             }
         }
     }
 
-    private void take(WatchNodesResponse message) {
+    private void onMessage(WatchNodesResponse message) {
         if (isClosed) {
             throw new CancellationException("the watch was closed by its own listener");
         }
-        confirmedAt = time.nanoTime(); // first: who reads a new view gets its age
-        cluster.take(message, listener);
-        trusted = true;
+        confirmedAt = scheduler.nanoTime(); // Set this first, so that age() never reports an old age for the new view.
+        assembler.apply(message, listener);
+        canResume = true;
         backoff.reset();
-        if (inTrouble) {
-            inTrouble = false;
+        if (inOutage) {
+            inOutage = false;
             listener.recovered();
         }
     }
 
-    private void troubledBy(GatewayException why) {
-        if (!inTrouble) {
-            inTrouble = true;
-            log.info("A watch lost the gateway and tries to go on: {}", why.getMessage());
-            listener.outage(why);
+    private void reportOutage(GatewayException cause) {
+        if (!inOutage) {
+            inOutage = true;
+            log.info("The watch is disconnected from the gateway; retrying: {}", cause.getMessage());
+            listener.outage(cause);
         }
     }
 
-    /** Ends the watch; {@link #view} keeps its last value. Idempotent; may be called from a listener. */
+    /**
+     * Stops the watch. {@link #view} keeps its last value. This method is idempotent and may be called from a listener.
+     */
     @Override
     public void close() {
         isClosed = true;
-        time.close();
-        whenClosed.accept(this);
+        scheduler.close();
+        onClose.accept(this);
     }
 
-    /** Wraps the listener so that its exceptions do not look like a broken stream. */
-    private static WatchListener safe(WatchListener listener) {
+    /** Wraps the listener so that its exceptions are logged instead of being mistaken for stream failures. */
+    private static WatchListener catchingExceptions(WatchListener listener) {
         return new WatchListener() {
             @Override
-            public void taken(ClusterView view) {
-                tell(() -> listener.taken(view));
+            public void snapshot(ClusterView view) {
+                invokeListener(() -> listener.snapshot(view));
             }
 
             @Override
             public void changed(List<ClusterChange> changes, ClusterView view) {
-                tell(() -> listener.changed(changes, view));
+                invokeListener(() -> listener.changed(changes, view));
             }
 
             @Override
             public void nodeJoined(Node node) {
-                tell(() -> listener.nodeJoined(node));
+                invokeListener(() -> listener.nodeJoined(node));
             }
 
             @Override
             public void nodeLeft(Node node) {
-                tell(() -> listener.nodeLeft(node));
+                invokeListener(() -> listener.nodeLeft(node));
             }
 
             @Override
             public void nodeSuspected(Node node) {
-                tell(() -> listener.nodeSuspected(node));
+                invokeListener(() -> listener.nodeSuspected(node));
             }
 
             @Override
             public void leaderChanged(ClusterView view) {
-                tell(() -> listener.leaderChanged(view));
+                invokeListener(() -> listener.leaderChanged(view));
             }
 
             @Override
-            public void outage(GatewayException why) {
-                tell(() -> listener.outage(why));
+            public void outage(GatewayException cause) {
+                invokeListener(() -> listener.outage(cause));
             }
 
             @Override
             public void recovered() {
-                tell(listener::recovered);
+                invokeListener(listener::recovered);
             }
         };
     }
 
-    private static void tell(Runnable news) {
+    private static void invokeListener(Runnable callback) {
         try {
-            news.run();
+            callback.run();
         } catch (RuntimeException e) {
-            log.warn("A watch's listener threw; the watch goes on", e);
+            log.warn("A watch listener threw an exception; the watch continues", e);
         }
     }
 }

@@ -14,18 +14,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a gateway was not reached, or refuses the caller, in one sentence that says what to mend. gRPC reports nearly all
- * faults of TLS as UNAVAILABLE, as it does an outage; the reason is in the causes, in the words of netty, OpenSSL or the
- * JDK.
+ * Explains in one sentence why a gateway was unreachable or refused the client, and what to fix. gRPC reports almost
+ * all TLS failures as UNAVAILABLE, which makes them look like outages. This class extracts the real reason from the
+ * Netty, OpenSSL or JDK exceptions in the cause chain.
  *
- * @param message names the gateway's address, and the file if one is at fault
- * @param isTransient whether it may pass without a change of files or addresses
+ * @param message the explanation, which includes the gateway's address. If a credential file caused the failure, the
+ *     explanation also names that file.
+ * @param isTransient whether a retry may succeed even if the client's credential files and target addresses stay the
+ *     same
  */
 record ConnectionFault(String message, boolean isTransient) {
-    /** An alert's name, as BoringSSL writes it. */
+    /** Matches the name of a TLS alert in a BoringSSL error message. */
     private static final Pattern ALERT = Pattern.compile("(?:TLSV1|TLSV13|SSLV3)_ALERT_([A-Z_]+)");
 
-    /** Returns the fault, if the failure is of a kind that has one. */
+    /**
+     * Diagnoses why a call failed. Returns empty if the failure is not a recognized connection or credential problem.
+     */
     static Optional<ConnectionFault> of(StatusRuntimeException failure, Target target, NodeCredentials files) {
         Status status = failure.getStatus();
         String gateway = "gateway " + target;
@@ -37,8 +41,8 @@ record ConnectionFault(String message, boolean isTransient) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return Optional.of(new ConnectionFault(
                     gateway
-                            + " does not answer in time (DEADLINE_EXCEEDED): it stands still or has too much to do, or a"
-                            + " firewall drops what is sent to it",
+                            + " did not respond in time (DEADLINE_EXCEEDED): it may be hung or overloaded, or a"
+                            + " firewall may be dropping the traffic",
                     true));
         }
         if (status.getCode() != Status.Code.UNAVAILABLE) {
@@ -55,42 +59,44 @@ record ConnectionFault(String message, boolean isTransient) {
 
     private static Optional<ConnectionFault> of(Throwable cause, String gateway, NodeCredentials files) {
         if (cause instanceof UnknownHostException) {
-            return Optional.of(new ConnectionFault(gateway + ": the name is not known here", true));
+            return Optional.of(new ConnectionFault(gateway + ": the host name cannot be resolved", true));
         }
         if (cause instanceof ConnectException) {
             return Optional.of(new ConnectionFault(gateway + ": " + firstLine(cause), true));
         }
         if (cause instanceof NotSslRecordException) {
-            return permanent(gateway + " does not speak TLS there (expected: the nodes' port, 8090 by default)");
+            return permanent(gateway + " does not speak TLS on this port; use the node port (8090 by default)");
         }
-        if (cause instanceof GatewayTrust.UntrustedException untrusted) {
-            return permanent(gateway + " shows a certificate of CA '" + untrusted.issuer() + "'; " + files.authorities()
-                    + " does not hold that CA");
+        if (cause instanceof GatewayTrustManager.UntrustedException untrusted) {
+            return permanent(gateway + " is not trusted: it presented a certificate issued by CA '" + untrusted.issuer()
+                    + "'; " + files.caCertificates() + " does not contain that CA");
         }
-        if (cause instanceof GatewayTrust.EndedException ended) {
-            return permanent(gateway + " shows a certificate that ended at " + ended.end()
-                    + "; it has to be renewed there, unless this machine's clock is wrong");
+        if (cause instanceof GatewayTrustManager.ExpiredException expired) {
+            return permanent(gateway + " presented a certificate that expired at " + expired.expiresAt()
+                    + "; renew the gateway's certificate, or check this machine's clock");
         }
         String text = String.valueOf(cause.getMessage());
         if (text.startsWith("No subject alternative") || text.startsWith("No name matching")) {
-            return permanent(gateway + " shows a certificate for another name: " + firstLine(cause)
-                    + " (expected: an address that it names, or the client's serverName)");
+            return permanent(gateway + " presented a certificate for a different name: " + firstLine(cause)
+                    + " (connect to a name in the certificate, or set the client's serverName)");
         }
         Matcher alert = ALERT.matcher(text);
-        return alert.find() ? permanent(gateway + " " + refused(alert.group(1), files)) : Optional.empty();
+        return alert.find() ? permanent(gateway + " " + describeAlert(alert.group(1), files)) : Optional.empty();
     }
 
-    private static String refused(String alert, NodeCredentials files) {
+    private static String describeAlert(String alert, NodeCredentials files) {
         return switch (alert) {
-            case "CERTIFICATE_REQUIRED" -> "asks for a client certificate, and got none";
-            case "CERTIFICATE_EXPIRED" -> "refuses " + files.certificate() + ": it has ended; write a new one there";
-            case "CERTIFICATE_REVOKED" -> "refuses " + files.certificate() + ": it is revoked; get a new one";
-            case "PROTOCOL_VERSION" -> "wants another version of TLS than 1.2 and 1.3";
+            case "CERTIFICATE_REQUIRED" -> "requires a client certificate, but received none";
+            case "CERTIFICATE_EXPIRED" ->
+                "refuses " + files.certificate() + ": the certificate has expired; replace it with a new one";
+            case "CERTIFICATE_REVOKED" ->
+                "refuses " + files.certificate() + ": the certificate is revoked; obtain a new one";
+            case "PROTOCOL_VERSION" -> "accepts neither TLS 1.2 nor TLS 1.3";
             default ->
                 "refuses " + files.certificate() + " ("
                         + alert.replace('_', ' ').toLowerCase(Locale.ROOT)
-                        + "): its CA, its name or a revocation list does not fit; the gateway's log and console name the"
-                        + " reason";
+                        + "): check the certificate's CA, name and revocation status; the gateway's log and console"
+                        + " show the exact reason";
         };
     }
 

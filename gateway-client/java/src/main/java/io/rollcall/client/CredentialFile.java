@@ -9,14 +9,16 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** Reads the files of a credential; errors name the file and what was expected. */
+/**
+ * Reads certificate, key and token files. Each error message includes the file's path and what the file should contain.
+ */
 final class CredentialFile {
-    /** Larger files are not credentials. */
+    /** The maximum size of a credential file. The limit guards against loading an unrelated large file by mistake. */
     private static final long MAX_BYTES = 1 << 20;
 
     private CredentialFile() {}
 
-    /** Reads one or more certificates, in the order of the file. */
+    /** Reads one or more certificates, in the order in which they appear in the file. */
     static List<X509Certificate> certificates(Path file) {
         try {
             return Pem.certificates(read(file));

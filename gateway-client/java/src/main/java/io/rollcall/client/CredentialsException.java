@@ -1,8 +1,8 @@
 package io.rollcall.client;
 
 /**
- * A certificate, key or token file that cannot be used. The message names the file and what was expected, never its
- * content.
+ * Thrown when a certificate, key or token file cannot be used. The message names the file and what was expected, but
+ * never includes the file's content.
  */
 public final class CredentialsException extends RuntimeException {
 

@@ -7,19 +7,27 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Creates channels with the same credentials. A new dialer means that connections must be replaced. */
+/**
+ * Creates gRPC channels that all use the same credentials. When the credentials change, a new dialer is created, and
+ * the channels from the old dialer must be replaced.
+ */
 interface Dialer {
 
-    /** Creates a channel to one address, not connected yet. */
+    /** Creates a channel to the given address. The channel connects on first use. */
     ManagedChannel dial(Target target);
 
-    /** Returns why a call to that address failed, if it is a fault of addresses or files. */
+    /**
+     * Diagnoses why a call to {@code target} failed. Returns empty unless the failure was caused by a problem with that
+     * address or with the credential files.
+     */
     Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure);
 
-    /** Returns the call credentials for methods that need a token; null if none is used. */
+    /** Returns the call credentials for methods that need a token, or null if no token is used. */
     @Nullable
     CallCredentials token();
 
-    /** Returns how long the certificate and the token are valid, as far as they say. */
+    /**
+     * Returns the validity periods of the client certificate and the token. A token without an expiry time is omitted.
+     */
     List<Validity> credentials();
 }

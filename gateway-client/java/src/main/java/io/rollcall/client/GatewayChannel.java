@@ -11,8 +11,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /**
- * A gRPC channel for methods that {@link GatewayClient} has no call for. Each call goes to the address that is preferred
- * when it begins, and is not repeated. Thread-safe.
+ * A gRPC channel for gateway RPCs that {@link GatewayClient} does not expose as methods. Each call is sent to the
+ * gateway address that the client currently prefers, and is not retried if it fails. Thread-safe.
  */
 final class GatewayChannel extends Channel {
     private final RetryingCalls calls;
@@ -33,15 +33,23 @@ final class GatewayChannel extends Channel {
         return calls.preferred().channel().authority();
     }
 
-    /** A call whose failure names the file or address to mend. A stream ends when its connection is replaced. */
+    /**
+     * Wraps a call so that its error status explains which credential file or address needs fixing. If the call is a
+     * stream, it is canceled when the client replaces the underlying connection, for example after a certificate
+     * renewal.
+     */
     private final class Call<Q, R> extends SimpleForwardingClientCall<Q, R> {
         private final ServerChannel server;
         private final boolean isStream;
-        private final Runnable hangUp = this::replace;
-        /** Then it is cancelled, and gRPC allows no more requests on it; its caller learns of that a moment later. */
+        private final Runnable canceler = this::cancelForReconnect;
+        /**
+         * True once this call has been canceled because its connection was replaced. The caller is notified slightly
+         * later, and may keep sending messages in the meantime. Those messages are dropped, because gRPC throws if a
+         * message is sent on a canceled call.
+         */
         private volatile boolean isReplaced;
 
-        private volatile boolean isOver;
+        private volatile boolean isClosed;
 
         Call(ClientCall<Q, R> call, ServerChannel server, boolean isStream) {
             super(call);
@@ -49,9 +57,9 @@ final class GatewayChannel extends Channel {
             this.isStream = isStream;
         }
 
-        private synchronized void replace() {
+        private synchronized void cancelForReconnect() {
             isReplaced = true;
-            cancel("the connection is replaced", null);
+            cancel("the client switched to a new connection", null);
         }
 
         @Override
@@ -70,41 +78,43 @@ final class GatewayChannel extends Channel {
 
         @Override
         public void start(Listener<R> listener, Metadata headers) {
-            super.start(new Answers(listener), headers);
+            super.start(new ResponseListener(listener), headers);
             if (isStream) {
-                server.hold(hangUp);
-                if (isOver) { // it ended before it was held
-                    server.release(hangUp);
+                server.registerStream(canceler);
+                if (isClosed) { // If the stream closed before being registered, onClose() had nothing to unregister.
+                    server.unregisterStream(canceler);
                 }
             }
         }
 
-        private final class Answers extends SimpleForwardingClientCallListener<R> {
-            Answers(Listener<R> listener) {
+        private final class ResponseListener extends SimpleForwardingClientCallListener<R> {
+            ResponseListener(Listener<R> listener) {
                 super(listener);
             }
 
             @Override
             public void onMessage(R message) {
-                calls.answered(server);
+                calls.recordResponse(server);
                 super.onMessage(message);
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                isOver = true;
-                server.release(hangUp);
-                super.onClose(status.isOk() ? status : described(status, trailers), trailers);
+                isClosed = true;
+                server.unregisterStream(canceler);
+                super.onClose(status.isOk() ? status : withDiagnosis(status, trailers), trailers);
             }
         }
 
-        private Status described(Status status, Metadata trailers) {
+        private Status withDiagnosis(Status status, Metadata trailers) {
             if (isReplaced) {
-                return Status.UNAVAILABLE.withDescription("the connection was replaced; open the stream again");
+                return Status.UNAVAILABLE.withDescription(
+                        "the client switched to a new connection; open the stream again");
             }
-            if (!isStream
-                    || status.getCode() != Status.Code.DEADLINE_EXCEEDED) { // a quiet stream's end is nobody's fault
-                calls.failed(server, status.getCode());
+            // An idle stream can reach its deadline even though the gateway is healthy, so do not count a stream's
+            // timeout as a failure of the gateway.
+            if (!isStream || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                calls.recordFailure(server, status.getCode());
             }
             return status.withDescription(server.describe(new StatusRuntimeException(status, trailers))
                     .getMessage());

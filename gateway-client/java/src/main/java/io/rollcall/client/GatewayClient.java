@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 
 /**
- * A client of a gateway, identified by its certificate.
+ * A client for a Rollcall gateway. The client acts as the node or operator that is named in its certificate.
  *
  * <pre>{@code
  * try (GatewayClient client = GatewayClient.builder()
@@ -27,17 +27,18 @@ import java.util.random.RandomGenerator;
  *                 .credentials(NodeCredentials.fromDirectory(Path.of("/etc/node/rollcall")))
  *                 .build();
  *         NodeSession session = client.register(NodeDescription.of("10.0.0.7", 5000))) {
- *     System.out.println(session.isBootstrap() ? "found the cluster" : "join " + session.members());
+ *     System.out.println(session.isBootstrap() ? "bootstrap the cluster" : "join " + session.members());
  * }
  * }</pre>
  *
- * <p>All methods may be called from any thread; those that call the gateway block, for at most the deadline, and throw
- * {@link GatewayException} when it refuses or is not reached. An interrupt cancels the call. All clients of a JVM share
- * their threads, gRPC's among them: daemons that end soon after the last client is closed.
+ * <p>This class is thread-safe. Methods that call the gateway block for at most the configured deadline, and throw
+ * {@link GatewayException} if the gateway refuses the call or is unreachable. Interrupting the calling thread cancels
+ * the call. All clients in a JVM share the same background threads, including gRPC's. These are daemon threads that
+ * terminate soon after the last client is closed.
  */
 public final class GatewayClient implements AutoCloseable {
 
-    private static final Duration USUAL_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_REGISTRATION_TIMEOUT = Duration.ofSeconds(30);
 
     private final SpiffeId identity;
     private final ChannelPool pool;
@@ -46,119 +47,125 @@ public final class GatewayClient implements AutoCloseable {
 
     private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
 
-    GatewayClient(SpiffeId identity, ChannelPool pool, Limits limits) {
+    GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
         this.identity = identity;
         this.pool = pool;
         this.calls = new RetryingCalls(pool, limits);
     }
 
-    /** Returns a builder without target and credentials; both are required. */
+    /** Returns a new builder. A gateway address and credentials must be set before building. */
     public static GatewayClientBuilder builder() {
         return new GatewayClientBuilder();
     }
 
-    /** Returns the namespace in the certificate. */
+    /** Returns the namespace that is named in the client's certificate. */
     public String namespace() {
         return identity.namespace();
     }
 
-    /** Returns the node id in the certificate; empty for an operator. */
+    /** Returns the node id in the client's certificate, or empty if the certificate belongs to an operator. */
     public OptionalInt nodeId() {
         return identity.nodeId();
     }
 
-    /** Registers without a listener, trying for up to 30 s. */
+    /** Like {@link #register(NodeDescription, SessionListener)}, but without a listener for session events. */
     public NodeSession register(NodeDescription description) {
         return register(description, new SessionListener() {});
     }
 
-    /** Registers, trying for up to 30 s. */
+    /** Registers the node that is named in the client's certificate. Retries for up to 30 s. */
     public NodeSession register(NodeDescription description, SessionListener listener) {
-        return register(description, listener, USUAL_PATIENCE);
+        return register(description, listener, DEFAULT_REGISTRATION_TIMEOUT);
     }
 
     /**
-     * Registers the node that the certificate names, and keeps it registered until the session is closed. The latest
-     * registration of a node wins: an older session of it ends.
+     * Registers the node that is named in the client's certificate, and keeps the node registered until the session is
+     * closed. If the node is already registered, this registration replaces the earlier session.
      *
-     * @param patience how long to keep trying while the gateway is unavailable or overloaded; each attempt may take a
-     *     second, also beyond this
-     * @throws GatewayException if the gateway refuses (immediately), or is still unavailable after {@code patience}
-     * @throws IllegalStateException if the certificate is an operator's
+     * @param timeout how long to keep retrying while the gateway is unavailable or overloaded. Each attempt gets at
+     *     least one second, even if that exceeds the timeout.
+     * @throws GatewayException immediately if the gateway refuses the registration, or after {@code timeout} if the
+     *     gateway is still unavailable
+     * @throws IllegalStateException if the client's certificate belongs to an operator
      */
-    public NodeSession register(NodeDescription description, SessionListener listener, Duration patience) {
-        return register(description, listener, patience, new SystemTime(), new SecureRandom());
+    public NodeSession register(NodeDescription description, SessionListener listener, Duration timeout) {
+        return register(description, listener, timeout, new SystemScheduler(), new SecureRandom());
     }
 
     NodeSession register(
             NodeDescription description,
             SessionListener listener,
-            Duration patience,
-            SessionTime time,
+            Duration timeout,
+            SessionScheduler scheduler,
             RandomGenerator random) {
-        SessionLoop loop = new SessionLoop(calls, me(), description, listener, time, random);
+        SessionLoop loop = new SessionLoop(calls, requireNodeId(), description, listener, scheduler, random);
         try {
-            loop.join(patience);
+            loop.join(timeout);
         } catch (RuntimeException e) {
             loop.close();
             throw e;
         }
         NodeSession session = new NodeSession(calls, loop);
-        sessions.removeIf(earlier -> earlier.state().isOver());
+        sessions.removeIf(earlier -> earlier.state().isTerminal());
         sessions.add(session);
         return session;
     }
 
-    private int me() {
+    private int requireNodeId() {
         return identity.nodeId()
                 .orElseThrow(() -> new IllegalStateException(
-                        identity.uri() + " is no node (expected: a node's certificate, to register)"));
+                        identity.uri() + " is not a node; this operation requires a node certificate"));
     }
 
-    /** Watches the namespace until the watch is closed. Returns at once; the watch waits for an unavailable gateway. */
+    /**
+     * Watches the namespace until the watch is closed. Returns immediately. If the gateway is unavailable, the watch
+     * retries in the background.
+     */
     public ClusterWatch watch(WatchListener listener) {
-        return watch(listener, new SystemTime(), new SecureRandom());
+        return watch(listener, new SystemScheduler(), new SecureRandom());
     }
 
-    ClusterWatch watch(WatchListener listener, SessionTime time, RandomGenerator random) {
-        ClusterWatch watch = new ClusterWatch(calls, listener, time, random, watches::remove);
+    ClusterWatch watch(WatchListener listener, SessionScheduler scheduler, RandomGenerator random) {
+        ClusterWatch watch = new ClusterWatch(calls, listener, scheduler, random, watches::remove);
         watches.add(watch);
         watch.start();
         return watch;
     }
 
-    /** Returns the nodes of the namespace whose lease has not expired, including the caller. */
+    /** Returns the namespace's nodes, including the caller. Nodes whose lease has expired are omitted. */
     public NodeList nodes() {
         return NodeList.of(calls.call(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
     }
 
-    /** Returns the leader, as reported by the members. */
+    /** Returns the cluster's leader, as reported to the gateway by the cluster's nodes. */
     public Leadership leader() {
         return Leadership.of(
                 calls.call(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance()));
     }
 
-    /** Returns the namespace's counts. */
+    /** Returns statistics for the namespace. */
     public Stats stats() {
         return Stats.of(calls.call(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
     }
 
-    /** Returns the gateway's health; needs no token. */
+    /** Returns the gateway's health. This call needs only the client certificate, so the token is not sent. */
     public Health health() {
         return Health.of(
                 calls.call(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance()));
     }
 
     /**
-     * Removes a node, whatever its session. An operator may name any node of the namespace, a node only itself.
+     * Removes a node, regardless of which session registered it. An operator may remove any node of the namespace. A
+     * node may remove only itself.
      *
      * @return whether the node existed
      */
     public boolean remove(int nodeId) {
         RemoveNodeRequest.Builder request = RemoveNodeRequest.newBuilder().setNodeId(nodeId);
         if (identity.nodeId().isPresent()) {
-            // A node must name the session that it ends; an operator ends any.
-            registered(nodeId).ifPresent(node -> request.setIncarnation(node.getIncarnation()));
+            // A node that removes itself must send the id of its current session (the incarnation). An operator may
+            // omit that id.
+            findNode(nodeId).ifPresent(node -> request.setIncarnation(node.getIncarnation()));
         }
         return calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request.build())
                 .getStatus()
@@ -166,23 +173,24 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Reports the leader, as the node that the certificate names, for its present session, whoever keeps it.
+     * Reports to the gateway which node is the leader. The report uses the session that is currently registered for
+     * this client's node, even if another process created that session.
      *
-     * @param term the Raft term under which it was elected, 1 or more
-     * @throws GatewayException if the gateway refused the call or was not reached; an outdated report is not an
-     *     exception but an answer
-     * @throws IllegalStateException if the node is not registered, or the certificate is an operator's
+     * @param term the Raft term in which the leader was elected, at least 1
+     * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
+     *     not cause an exception; check {@link LeaderReport#accepted}.
+     * @throws IllegalStateException if the node is not registered, or the certificate belongs to an operator
      */
     public LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        int me = me();
+        int ownId = requireNodeId();
         NodeInfo registered =
-                registered(me).orElseThrow(() -> new IllegalStateException("node " + me + " is not registered"));
+                findNode(ownId).orElseThrow(() -> new IllegalStateException("node " + ownId + " is not registered"));
         return LeaderReport.of(calls.call(
                 GatewayServiceGrpc.getUpdateLeaderMethod(),
                 LeaderReport.request(leaderId, registered.getIncarnation(), term)));
     }
 
-    private Optional<NodeInfo> registered(int nodeId) {
+    private Optional<NodeInfo> findNode(int nodeId) {
         return calls
                 .call(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance())
                 .getNodesList()
@@ -192,11 +200,12 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Lets the cluster be founded again, in the next epoch; for an operator.
+     * Resets the namespace's bootstrap state and increments its epoch, so that a new cluster can be bootstrapped.
+     * Requires an operator certificate.
      *
-     * @param reason for the audit log, 1 to 512 characters
-     * @param force also while members are live; they register again
-     * @return the revision with the new epoch
+     * @param reason the reason to record in the audit log, 1 to 512 characters
+     * @param force whether to reset even if nodes are still running. Those nodes then register again.
+     * @return the namespace's revision after the reset, which includes the new epoch
      */
     public Revision resetBootstrap(String reason, boolean force) {
         ResetBootstrapRequest request = ResetBootstrapRequest.newBuilder()
@@ -207,16 +216,16 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Returns a gRPC channel for stubs of other services that the gateway has, such as Envoy's discovery service (xDS). Its
-     * calls bring the caller's certificate and token, and end when the client is closed. They are not repeated: after
-     * UNAVAILABLE, the next one goes to the next address. Open streams end so, too, when a renewed certificate needs
-     * another connection.
+     * Returns a gRPC channel for calling the gateway's other services, such as Envoy's discovery service (xDS). Calls
+     * on the channel use this client's certificate and token, and are canceled when the client is closed. Failed calls
+     * are not retried, but after an UNAVAILABLE error, the following call goes to the next gateway address. When the
+     * client certificate is renewed, the client reconnects, and open streams fail with UNAVAILABLE.
      */
     public Channel channel() {
         return new GatewayChannel(calls);
     }
 
-    /** Closes the watches and sessions, then the connections; calls in flight are cancelled. Does not throw. */
+    /** Closes the watches and sessions, and then the connections. Calls in flight are canceled. Never throws. */
     @Override
     public void close() {
         List.copyOf(watches).forEach(ClusterWatch::close);

@@ -16,59 +16,71 @@ public final class GatewayClientBuilder {
     private @Nullable NodeCredentials credentials;
     private @Nullable String serverName;
     private int plaintextNodeId;
-    private Limits limits = Limits.DEFAULT;
+    private CallLimits limits = CallLimits.DEFAULT;
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
 
     GatewayClientBuilder() {}
 
-    /** Sets the gateway's address: {@code host:port}, an IPv6 address in brackets; the default port is 8090. */
+    /**
+     * Sets the gateway's address as {@code host:port}. An IPv6 address must be in brackets. The default port is 8090.
+     */
     public GatewayClientBuilder target(String target) {
         return targets(List.of(target));
     }
 
     /**
-     * Sets several addresses of one registry. Each node prefers its own order of them, goes to the next one when one
-     * fails, and back to its first after five minutes, if that serves again.
+     * Sets several gateway addresses, all of which must serve the same registry (the same stored data). To spread the
+     * load, each client orders the addresses by a hash of the identity in the client's certificate. When an address
+     * fails, the client fails over to the next one. After about five minutes, the client returns to its first choice if
+     * that address has recovered.
      */
     public GatewayClientBuilder targets(List<String> targets) {
         this.targets = targets.stream().map(Target::parse).distinct().toList();
         return this;
     }
 
-    /** Sets the files with the caller's credentials. */
+    /** Sets the client's credential files. */
     public GatewayClientBuilder credentials(NodeCredentials credentials) {
         this.credentials = credentials;
         return this;
     }
 
     /**
-     * Sets the files with the caller's credentials: certificate, its key and the gateway's CAs as PEM, and the token.
+     * Sets the client's credential files: the client certificate, its private key, the CA certificates that verify the
+     * gateway, and the token. The first three files are in PEM format.
      */
-    public GatewayClientBuilder credentials(Path certificate, Path key, Path authorities, Path token) {
-        return credentials(new NodeCredentials(certificate, key, authorities, token));
+    public GatewayClientBuilder credentials(Path certificate, Path key, Path caCertificates, Path token) {
+        return credentials(new NodeCredentials(certificate, key, caCertificates, token));
     }
 
-    /** Sets the name that the gateway's certificate must have, if it differs from the target's host. */
+    /**
+     * Sets the host name that the gateway's certificate must contain. This is needed only if that name differs from the
+     * host in the gateway's address.
+     */
     public GatewayClientBuilder serverName(String serverName) {
         this.serverName = serverName;
         return this;
     }
 
-    /** Sets the deadline of each call and heartbeat, including all addresses tried: 100 ms to 5 min, default 10 s. */
+    /**
+     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. The range is 100 ms
+     * to 5 min, and the default is 10 s.
+     */
     public GatewayClientBuilder deadline(Duration deadline) {
-        this.limits = new Limits(deadline, limits.maxMessageBytes());
+        this.limits = new CallLimits(deadline, limits.maxMessageBytes());
         return this;
     }
 
-    /** Sets the largest reply that is read: 1 KiB to 256 MiB, default 16 MiB. */
+    /** Sets the maximum size of a response. The range is 1 KiB to 256 MiB, and the default is 16 MiB. */
     public GatewayClientBuilder maxMessageBytes(int bytes) {
-        this.limits = new Limits(limits.deadline(), bytes);
+        this.limits = new CallLimits(limits.deadline(), bytes);
         return this;
     }
 
     /**
-     * Adds an interceptor of all calls and streams, for metrics or tracing; it never sees the token. For Micrometer: {@code
-     * new MetricCollectingClientInterceptor(registry)}, of its package {@code binder.grpc}.
+     * Adds an interceptor to all calls and streams, for example for metrics or tracing. Interceptors never see the
+     * token. To collect metrics with Micrometer, pass {@code new MetricCollectingClientInterceptor(registry)}, which is
+     * in Micrometer's {@code binder.grpc} package.
      */
     public GatewayClientBuilder intercept(ClientInterceptor interceptor) {
         interceptors.add(interceptor);
@@ -76,26 +88,26 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Uses plaintext, as node {@code nodeId}, without certificate and token: for tests against a {@link
-     * io.rollcall.client.testing.FakeGateway}. Every target must be a loopback address.
+     * Connects in plaintext as node {@code nodeId}, without a certificate or token. This is intended for tests against
+     * a {@link io.rollcall.client.testing.FakeGateway}. Every target must be a loopback address.
      */
     public GatewayClientBuilder plaintextForTests(int nodeId) {
         if (nodeId < 1) {
-            throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 1..2147483647)");
+            throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 1 to 2147483647)");
         }
         this.plaintextNodeId = nodeId;
         return this;
     }
 
     /**
-     * Reads the files and builds the client, which connects with the first call.
+     * Reads the credential files and builds the client. The client connects when it makes its first call.
      *
      * @throws CredentialsException if a file cannot be used
-     * @throws IllegalStateException if something is missing
+     * @throws IllegalStateException if no target or no credentials were set
      */
     public GatewayClient build() {
         if (targets.isEmpty()) {
-            throw new IllegalStateException("no target (expected: at least one host:port)");
+            throw new IllegalStateException("no target is set (expected: at least one host:port)");
         }
         GrpcLogFilter.install();
         if (plaintextNodeId != 0) {
@@ -103,30 +115,33 @@ public final class GatewayClientBuilder {
         }
         NodeCredentials files = credentials;
         if (files == null) {
-            throw new IllegalStateException("no credentials (expected: certificate, key, CAs and token)");
+            throw new IllegalStateException(
+                    "no credentials are set (expected: a certificate, a key, CA certificates and a token)");
         }
         String server = serverName;
-        Limits bounds = limits;
-        List<ClientInterceptor> observers = List.copyOf(interceptors);
-        SpiffeId identity = TlsDialer.read(files, server, bounds, observers).identity();
-        Reloading<TlsDialer> dialers = new Reloading<>(
-                List.of(files.certificate(), files.key(), files.authorities()), List.of(files.token()), () -> {
-                    TlsDialer dialer = TlsDialer.read(files, server, bounds, observers);
+        CallLimits callLimits = limits;
+        List<ClientInterceptor> callInterceptors = List.copyOf(interceptors);
+        SpiffeId identity =
+                TlsDialer.read(files, server, callLimits, callInterceptors).identity();
+        ReloadingSupplier<TlsDialer> dialers = new ReloadingSupplier<>(
+                List.of(files.certificate(), files.key(), files.caCertificates()), List.of(files.token()), () -> {
+                    TlsDialer dialer = TlsDialer.read(files, server, callLimits, callInterceptors);
                     if (!dialer.identity().equals(identity)) {
-                        throw new CredentialsException(files.certificate() + " is "
-                                + dialer.identity().uri() + "'s (expected: " + identity.uri() + "'s)");
+                        throw new CredentialsException(files.certificate() + " now contains the identity "
+                                + dialer.identity().uri() + ", but a running client cannot change its identity from "
+                                + identity.uri());
                     }
                     return dialer;
                 });
-        List<Path> all = List.of(files.certificate(), files.key(), files.authorities(), files.token());
+        List<Path> allFiles = List.of(files.certificate(), files.key(), files.caCertificates(), files.token());
         return new GatewayClient(
                 identity,
                 new ChannelPool(
                         TargetOrder.order(targets, identity.uri()),
                         dialers,
-                        () -> Reloading.stampsOf(all),
+                        () -> ReloadingSupplier.stampsOf(allFiles),
                         new SecureRandom()),
-                bounds);
+                callLimits);
     }
 
     private GatewayClient plaintext(int nodeId) {
@@ -134,7 +149,8 @@ public final class GatewayClientBuilder {
         Dialer dialer = new PlaintextDialer(limits, List.copyOf(interceptors));
         for (Target target : targets) {
             if (!target.isLoopback()) {
-                throw new IllegalStateException("plaintext target: " + target + " (expected: a loopback address)");
+                throw new IllegalStateException(
+                        "cannot connect to " + target + " without TLS: only loopback addresses are allowed");
             }
         }
         return new GatewayClient(

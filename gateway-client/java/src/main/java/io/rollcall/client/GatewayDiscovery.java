@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Gives an existing node class discovery by a gateway, with one field:
+ * A mixin that adds gateway-based discovery to an existing node class. The class needs only one additional field:
  *
  * <pre>{@code
  * class RaftNode implements GatewayDiscovery {
@@ -21,58 +21,65 @@ import java.util.OptionalLong;
  *
  *     void start() {
  *         joinCluster(NodeDescription.of("10.0.0.7", 5000));
- *         System.out.println(isBootstrapNode() ? "found the cluster" : "join " + clusterNodes());
+ *         System.out.println(isBootstrapNode() ? "bootstrap the cluster" : "join " + clusterNodes());
  *     }
  * }
  * }</pre>
  *
- * <p>The methods may be called from any thread; those that call the gateway block and throw as {@link GatewayClient}'s.
+ * <p>All methods are thread-safe. Methods that call the gateway block, and throw the same exceptions as the methods of
+ * {@link GatewayClient}.
  */
 public interface GatewayDiscovery {
 
-    /** Returns the field. */
+    /** Returns the object that holds this node's client and session. Must return the same instance every time. */
     ClusterMembership membership();
 
     /**
      * Registers the node, and keeps it registered until it leaves.
      *
-     * @throws IllegalStateException if it has joined already
+     * @throws IllegalStateException if this node has already joined
      */
     default NodeSession joinCluster(NodeDescription description) {
         return joinCluster(description, new SessionListener() {});
     }
 
-    /** As {@link #joinCluster(NodeDescription)}; the listener is told what becomes of the registration. */
+    /** Like {@link #joinCluster(NodeDescription)}, but also notifies the listener of session events. */
     default NodeSession joinCluster(NodeDescription description, SessionListener listener) {
         return membership().join(description, listener);
     }
 
-    /** Returns the nodes of the namespace whose lease has not expired, including this one if it has joined. */
+    /**
+     * Returns the namespace's nodes, including this node if it has joined. Nodes whose lease has expired are omitted.
+     */
     default List<Node> clusterNodes() {
         return membership().nodes();
     }
 
-    /** Returns the leader, as reported by the members; empty: none is known. */
+    /**
+     * Returns the cluster's leader, as reported to the gateway by the cluster's nodes, or empty if no leader is known.
+     */
     default Optional<Node> clusterLeader() {
         return membership().leader();
     }
 
-    /** Returns whether this node was told to found the cluster, at its latest registration. */
+    /**
+     * Returns whether this node's latest registration made it the bootstrap node (the node that creates the cluster).
+     */
     default boolean isBootstrapNode() {
         return membership().isBootstrap();
     }
 
     /**
-     * Reports the leader.
+     * Reports to the gateway which node is the cluster's leader.
      *
-     * @param term the Raft term under which it was elected, 1 or more
+     * @param term the Raft term in which the leader was elected, at least 1
      * @throws IllegalStateException if this node has not joined
      */
     default LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        return membership().report(leaderId, term);
+        return membership().reportLeader(leaderId, term);
     }
 
-    /** Ends the registration and removes the node; does not throw if the gateway is away. */
+    /** Closes the session and deregisters the node. Does not throw if the gateway is unreachable. */
     default void leaveCluster() {
         membership().leave();
     }

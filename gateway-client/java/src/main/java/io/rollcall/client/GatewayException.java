@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the gateway refused a call or was not reached. Its message contains no credential. */
+/** Thrown when the gateway refused a call or was unreachable. The message never contains credentials. */
 public final class GatewayException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -22,12 +22,12 @@ public final class GatewayException extends RuntimeException {
             Status.Code.DEADLINE_EXCEEDED,
             Status.Code.RESOURCE_EXHAUSTED,
             Status.Code.ABORTED);
-    private static final Set<Status.Code> FOREVER = Set.of(
+    private static final Set<Status.Code> PERMANENT = Set.of(
             Status.Code.UNAUTHENTICATED,
             Status.Code.PERMISSION_DENIED,
             Status.Code.INVALID_ARGUMENT,
             Status.Code.UNIMPLEMENTED);
-    private static final long LONGEST_RETRY_SECONDS = Duration.ofDays(1).toSeconds();
+    private static final long MAX_RETRY_SECONDS = Duration.ofDays(1).toSeconds();
 
     private final Status.Code code;
     private final @Nullable String reason;
@@ -48,12 +48,12 @@ public final class GatewayException extends RuntimeException {
         this.isTransient = isTransient;
     }
 
-    /** Describes a failure that no gateway reported. */
+    /** Creates an exception for a failure that the client detected locally. */
     static GatewayException from(StatusRuntimeException e) {
         return of(e, "", Optional.empty());
     }
 
-    /** Describes a failed call to that address. */
+    /** Creates an exception for a failed call to the given address. */
     static GatewayException of(StatusRuntimeException e, Target target, Optional<ConnectionFault> fault) {
         return of(e, "gateway " + target + ": ", fault);
     }
@@ -66,82 +66,104 @@ public final class GatewayException extends RuntimeException {
                 .map(GatewayException::bounded)
                 .orElse(null);
         String message = fault.map(ConnectionFault::message)
-                .orElseGet(() ->
-                        gateway + status.getCode() + (reason == null ? "" : " (" + reason + ")") + described(status));
+                .orElseGet(() -> gateway
+                        + status.getCode()
+                        + (reason == null ? "" : " (" + reason + ")")
+                        + formatDescription(status));
         boolean isTransient = fault.map(ConnectionFault::isTransient).orElse(TRANSIENT.contains(status.getCode()));
         return new GatewayException(message, e, status.getCode(), reason, retryAfter, isTransient);
     }
 
-    /** Returns the reason that the gateway gave, if it was the gateway that refused. */
+    /**
+     * Returns the reason from the error's {@code ErrorInfo} detail. The detail is present only if the gateway refused
+     * the call, and not if the call failed in transit.
+     */
     static Optional<String> reasonOf(StatusRuntimeException refusal) {
         return detail(refusal, ErrorInfo.class).map(ErrorInfo::getReason);
     }
 
-    /** Returns the gRPC code's name, such as {@code UNAUTHENTICATED}. */
+    /** Returns the name of the gRPC status code, such as {@code UNAUTHENTICATED}. */
     public String code() {
         return code.name();
     }
 
-    /** Returns the stable reason in {@code google.rpc.ErrorInfo}, if the gateway gave one. */
+    /**
+     * Returns the machine-readable reason from {@code google.rpc.ErrorInfo}, such as {@code TOKEN_EXPIRED}, or empty if
+     * the gateway sent none.
+     */
     public Optional<String> reason() {
         return Optional.ofNullable(reason);
     }
 
-    /** Bounds the delay, so that no value makes a session sleep forever or overflow. */
+    /**
+     * Clamps a retry delay from the gateway to between zero and one day, so that an extreme value cannot cause an
+     * overflow or make a session sleep forever.
+     */
     private static Duration bounded(com.google.protobuf.Duration delay) {
-        long seconds = Math.max(0, Math.min(LONGEST_RETRY_SECONDS, delay.getSeconds()));
+        long seconds = Math.max(0, Math.min(MAX_RETRY_SECONDS, delay.getSeconds()));
         return Duration.ofSeconds(seconds, Math.max(0, delay.getNanos()));
     }
 
-    /** Returns how long the gateway asks to wait before a retry, if it does: a day at most. */
+    /** Returns the retry delay that the gateway requested, if any, capped at one day. */
     public Optional<Duration> retryAfter() {
         return Optional.ofNullable(retryAfter);
     }
 
-    /** Returns whether the same call may succeed later without a change by the caller. */
+    /**
+     * Returns whether the failure is temporary, so that the same call may succeed later even if the caller changes
+     * nothing.
+     */
     public boolean isTransient() {
         return isTransient;
     }
 
-    /** Returns whether only new files, another address or an administrator can help. */
-    boolean needsMending() {
-        return !isTransient && (FOREVER.contains(code) || code == Status.Code.UNAVAILABLE);
+    /**
+     * Returns whether retries will keep failing until someone changes the credential files, the gateway address or the
+     * gateway's configuration.
+     */
+    boolean needsIntervention() {
+        return !isTransient && (PERMANENT.contains(code) || code == Status.Code.UNAVAILABLE);
     }
 
-    /** Returns the failure after which a retry is more likely to help; of two alike, the one with the longer wait. */
-    static GatewayException moreHopeful(GatewayException one, GatewayException other) {
-        if (one.isTransient != other.isTransient) {
-            return one.isTransient ? one : other;
+    /**
+     * Chooses which of two failures to report after a call has failed at several addresses. A transient failure is
+     * preferred to a permanent one. If both are transient or both are permanent, the failure with the longer retry
+     * delay is chosen.
+     */
+    static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
+        if (first.isTransient != second.isTransient) {
+            return first.isTransient ? first : second;
         }
-        return one.told().compareTo(other.told()) <= 0 ? other : one;
+        return first.retryAfterOrZero().compareTo(second.retryAfterOrZero()) <= 0 ? second : first;
     }
 
     /** Returns {@link #retryAfter}, or zero if absent. */
-    Duration told() {
+    Duration retryAfterOrZero() {
         return retryAfter().orElse(Duration.ZERO);
     }
 
-    boolean is(Status.Code other) {
+    boolean hasCode(Status.Code other) {
         return code == other;
     }
 
     /**
-     * Returns only the first line, since netty appends its pipeline, with the cause, which says more than "io
-     * exception".
+     * Formats the status description so that it can be appended to the exception message. Only the first line is kept,
+     * because Netty adds a dump of its pipeline on later lines. The result also includes the root cause's message,
+     * because gRPC's own description is often just "io exception".
      */
-    private static String described(Status status) {
+    private static String formatDescription(Status status) {
         String description = Optional.ofNullable(status.getDescription()).orElse("");
-        Throwable deepest = status.getCause();
-        while (deepest != null && deepest.getCause() != null && deepest.getCause() != deepest) {
-            deepest = deepest.getCause();
+        Throwable rootCause = status.getCause();
+        while (rootCause != null && rootCause.getCause() != null && rootCause.getCause() != rootCause) {
+            rootCause = rootCause.getCause();
         }
-        String beneath = deepest == null ? null : deepest.getMessage();
+        String rootMessage = rootCause == null ? null : rootCause.getMessage();
         String first = description.lines().findFirst().orElse("");
-        if (beneath == null || description.contains(beneath)) {
+        if (rootMessage == null || description.contains(rootMessage)) {
             return first.isEmpty() ? "" : ": " + first;
         }
         return ": " + (first.isEmpty() ? "" : first + ": ")
-                + beneath.lines().findFirst().orElse("");
+                + rootMessage.lines().findFirst().orElse("");
     }
 
     private static <T extends Message> Optional<T> detail(StatusRuntimeException e, Class<T> type) {
@@ -152,7 +174,7 @@ public final class GatewayException extends RuntimeException {
                     try {
                         return Optional.of(any.unpack(type));
                     } catch (InvalidProtocolBufferException malformed) {
-                        return Optional.empty(); // Code and message still describe the error.
+                        return Optional.empty(); // Ignore a malformed detail. The code and message suffice.
                     }
                 }
             }

@@ -5,16 +5,20 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
- * Keeps a stack trace out of {@code java.util.logging}, which gRPC writes for each name that is not known: the exception of
- * the call says the same in a line.
+ * Suppresses the stack trace that gRPC writes to {@code java.util.logging} whenever a host name cannot be resolved. The
+ * failed call's exception already reports the problem in one line.
  */
 final class GrpcLogFilter implements Filter {
-    // A strong reference: an unreferenced logger is garbage-collected, and its filter with it.
+    // Keep a strong reference to the logger. java.util.logging holds loggers weakly, so the logger could otherwise be
+    // garbage-collected and the filter lost.
     private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     private GrpcLogFilter() {}
 
-    /** Applies to the whole JVM, unless the program has a filter of its own there. Idempotent. */
+    /**
+     * Installs this filter on gRPC's channel logger, which affects the whole JVM. Does nothing if the logger already
+     * has a filter.
+     */
     static void install() {
         if (CHANNELS.getFilter() == null) {
             CHANNELS.setFilter(new GrpcLogFilter());

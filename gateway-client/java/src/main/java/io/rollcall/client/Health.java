@@ -6,8 +6,8 @@ import java.time.Instant;
 /**
  * The health of the gateway.
  *
- * @param status the gateway's word, {@code healthy}
- * @param time the gateway's wall clock
+ * @param status the status string that the gateway reports, normally {@code healthy}
+ * @param time the current time according to the gateway's clock
  * @param version the gateway's version
  */
 public record Health(String status, Instant time, String version) {
@@ -18,6 +18,6 @@ public record Health(String status, Instant time, String version) {
     }
 
     static Health of(HealthCheckResponse reply) {
-        return new Health(reply.getStatus(), Wire.instant(reply.getTimestamp()), reply.getVersion());
+        return new Health(reply.getStatus(), WireTime.instant(reply.getTimestamp()), reply.getVersion());
     }
 }

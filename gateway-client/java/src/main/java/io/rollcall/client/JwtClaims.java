@@ -11,12 +11,12 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The claims of a JWT that its owner looks at before sending it (RFC 7519 §4.1, RFC 8705 §3.1). What cannot be read is left
- * to the gateway, which says what is wrong with it.
+ * The JWT claims that the client checks before it sends its token (RFC 7519 §4.1, RFC 8705 §3.1). Claims that cannot be
+ * parsed are ignored here, because the gateway validates the token and reports the problem.
  */
 final class JwtClaims {
-    /** The end of the year 9999, in seconds since the epoch. */
-    private static final long LATEST = 253_402_300_799L;
+    /** The end of the year 9999, in seconds since the Unix epoch. */
+    private static final long MAX_EPOCH_SECONDS = 253_402_300_799L;
 
     private final JsonObject claims;
 
@@ -40,12 +40,19 @@ final class JwtClaims {
         return new JwtClaims(new JsonObject());
     }
 
-    /** @param read when the token began, if it does not say */
-    Optional<Validity> validity(Path file, Instant read) {
-        return date("exp").map(end -> new Validity(file, date("iat").orElse(read), end));
+    /**
+     * Returns the token's validity period, or empty if the token has no readable {@code exp} claim.
+     *
+     * @param readAt the time at which the token file was read. The validity period starts at this time if the token has
+     *     no {@code iat} claim.
+     */
+    Optional<Validity> validity(Path file, Instant readAt) {
+        return date("exp").map(end -> new Validity(file, date("iat").orElse(readAt), end));
     }
 
-    /** Returns the thumbprint of the certificate that the token is bound to. */
+    /**
+     * Returns the thumbprint of the client certificate that the token is bound to, or empty if the token is not bound.
+     */
     Optional<String> boundTo() {
         return claims.get("cnf") instanceof JsonObject confirmation
                 ? primitive(confirmation, "x5t#S256").map(JsonElement::getAsString)
@@ -56,14 +63,14 @@ final class JwtClaims {
         try {
             return primitive(claims, claim)
                     .map(JsonElement::getAsDouble)
-                    .filter(seconds -> seconds >= 0 && seconds <= LATEST)
+                    .filter(seconds -> seconds >= 0 && seconds <= MAX_EPOCH_SECONDS)
                     .map(seconds -> Instant.ofEpochSecond(seconds.longValue()));
         } catch (NumberFormatException e) {
             return Optional.empty();
         }
     }
 
-    private static Optional<JsonElement> primitive(JsonObject from, String name) {
-        return Optional.ofNullable(from.get(name)).filter(JsonElement::isJsonPrimitive);
+    private static Optional<JsonElement> primitive(JsonObject object, String name) {
+        return Optional.ofNullable(object.get(name)).filter(JsonElement::isJsonPrimitive);
     }
 }

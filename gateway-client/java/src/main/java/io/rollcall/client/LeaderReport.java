@@ -5,12 +5,12 @@ import io.rollcall.v1.UpdateLeaderResponse;
 import java.util.OptionalLong;
 
 /**
- * The result of a leader report.
+ * The gateway's response to a leader report, in which a node states which node leads its cluster.
  *
- * @param accepted whether it was recorded
- * @param leaderId the leader on record after the call; 0: none
- * @param term the term on record; 0: none
- * @param message if refused, what would have been accepted
+ * @param accepted whether the gateway recorded the report
+ * @param leaderId the id of the recorded leader after the call, or 0 if there is none
+ * @param term the Raft term that the gateway has recorded, or 0 if there is none
+ * @param message if the report was not accepted, the gateway's explanation of why
  */
 public record LeaderReport(boolean accepted, int leaderId, long term, String message) {
 

@@ -5,20 +5,20 @@ import io.rollcall.v1.LeaderConflict;
 import java.util.Optional;
 
 /**
- * The leader, as reported by the members.
+ * The cluster's leader, as reported to the gateway by the cluster's nodes.
  *
- * @param leader empty: unknown
- * @param term the Raft term on record; 0: none. It stays when the leader's lease ends
- * @param conflict set if another node was reported for the same term
+ * @param leader the leader, or empty if no leader is known
+ * @param term the recorded Raft term, or 0 if there is none. The term is kept when the leader's lease expires.
+ * @param conflict present if two different nodes were reported as leader for this term
  */
-public record Leadership(Optional<Node> leader, long term, Optional<Conflict> conflict, Revision at) {
+public record Leadership(Optional<Node> leader, long term, Optional<Conflict> conflict, Revision revision) {
 
     /**
-     * Two nodes were reported as leader of one term.
+     * A conflict in which two nodes were reported as leader for the same term.
      *
-     * @param leaderId the node that stays leader
-     * @param claimantId the node that was refused
-     * @param reportedBy the node that reported the claimant
+     * @param leaderId the node that was recorded as leader first, and that remains the recorded leader
+     * @param claimantId the second node that was reported as leader. The gateway refused that report.
+     * @param reportedBy the node that sent the refused report
      */
     public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
 

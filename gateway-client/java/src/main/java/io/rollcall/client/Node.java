@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A node as listed by the gateway.
+ * A node's entry in the gateway's registry.
  *
- * @param id 1 to 2147483647
- * @param host an IP address, IPv6 without brackets, or a host name
- * @param lastSeen when the gateway last heard from it, by the gateway's wall clock
- * @param joinedAt when its registration session began, by the gateway's wall clock
+ * @param id the node id, 1 to 2147483647
+ * @param host a host name or an IP address (IPv6 without brackets)
+ * @param lastSeen when the gateway last received a heartbeat or registration from the node, on the gateway's wall clock
+ * @param joinedAt when the node's current session began, on the gateway's wall clock
  */
 public record Node(
         int id,
@@ -36,8 +36,8 @@ public record Node(
                 info.getCapabilitiesList(),
                 info.getMetadataMap(),
                 NodeStatus.of(info.getStatus()),
-                Wire.instant(info.getLastSeen()),
-                Wire.instant(info.getJoinTimestamp()));
+                WireTime.instant(info.getLastSeen()),
+                WireTime.instant(info.getJoinTimestamp()));
     }
 
     static List<Node> listOf(List<NodeInfo> infos) {

@@ -4,36 +4,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The files with the caller's credentials. They are read again whenever they change, so a credential is renewed by
- * writing files; write them elsewhere and rename them into place.
+ * The paths of a client's credential files. The client reloads the files whenever they change. To renew a credential,
+ * write the new file under a temporary name and rename it into place.
  *
- * @param certificate the caller's certificate and its intermediates, PEM, in any order
- * @param key its private key, PEM (PKCS#8, SEC1 or PKCS#1), not encrypted
- * @param authorities the CAs of the gateway's certificate, PEM
- * @param token the signed JWT, one line
+ * @param certificate a PEM file with the client's certificate and any intermediate CA certificates, in any order
+ * @param key a PEM file with the unencrypted private key (PKCS#8, SEC1 or PKCS#1)
+ * @param caCertificates a PEM file with the CA certificates that are used to verify the gateway
+ * @param token a file with the signed JWT on a single line
  */
-public record NodeCredentials(Path certificate, Path key, Path authorities, Path token) {
+public record NodeCredentials(Path certificate, Path key, Path caCertificates, Path token) {
 
     /**
-     * Uses {@code cert.pem}, {@code key.pem} and {@code token.jwt} of a directory, and its {@code ca.pem}, or else
-     * {@code ../../gateway/ca.pem}, where {@code scripts/dev-certs} writes it. Also works with an operator's directory.
+     * Uses {@code cert.pem}, {@code key.pem}, {@code token.jwt} and {@code ca.pem} from the given directory, which may
+     * belong to a node or an operator. If the directory has no {@code ca.pem}, this method falls back to
+     * {@code ../../gateway/ca.pem}, which is where {@code scripts/dev-certs} writes the gateway's CA certificate.
      */
     public static NodeCredentials fromDirectory(Path directory) {
-        Path own = directory.resolve("ca.pem");
+        Path local = directory.resolve("ca.pem");
         Path shared = directory
                 .toAbsolutePath()
                 .normalize()
                 .resolve("../../gateway/ca.pem")
                 .normalize();
-        return fromDirectory(directory, Files.exists(own) || !Files.exists(shared) ? own : shared);
+        return fromDirectory(directory, Files.exists(local) || !Files.exists(shared) ? local : shared);
     }
 
-    /** Uses {@code cert.pem}, {@code key.pem} and {@code token.jwt} of a directory, and separate CAs of the gateway. */
-    public static NodeCredentials fromDirectory(Path directory, Path authorities) {
+    /**
+     * Uses {@code cert.pem}, {@code key.pem} and {@code token.jwt} from the given directory, and a separate file of CA
+     * certificates.
+     */
+    public static NodeCredentials fromDirectory(Path directory, Path caCertificates) {
         return new NodeCredentials(
                 directory.resolve("cert.pem"),
                 directory.resolve("key.pem"),
-                authorities,
+                caCertificates,
                 directory.resolve("token.jwt"));
     }
 }

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The details that a node registers; its identity is in its certificate.
+ * The details that a node registers with. They do not include the node's identity, which comes from the certificate.
  *
- * @param host an IP address, IPv6 with or without brackets, or a host name, under which the other nodes reach it
- * @param port 1 to 65535
- * @param memberOfEpoch non-zero: it already belongs to the cluster founded in that epoch, and is never told to found
- * one
+ * @param host the host name or IP address at which other nodes reach this node. Brackets around an IPv6 address are
+ *     optional.
+ * @param port the port at which other nodes reach this node, 1 to 65535
+ * @param memberOfEpoch the epoch of the cluster that the node already belongs to, or 0 if it belongs to no cluster. A
+ *     node with a nonzero value is never chosen to bootstrap a new cluster.
  */
 public record NodeDescription(
         String host, int port, List<String> capabilities, Map<String, String> metadata, long memberOfEpoch) {
@@ -23,7 +24,7 @@ public record NodeDescription(
             throw new IllegalArgumentException("host: " + e.getMessage(), e);
         }
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("port: " + port + " (expected: 1..65535)");
+            throw new IllegalArgumentException("port: " + port + " (expected: 1 to 65535)");
         }
         if (memberOfEpoch < 0) {
             throw new IllegalArgumentException("memberOfEpoch: " + memberOfEpoch + " (expected: 0 or more)");
@@ -32,7 +33,7 @@ public record NodeDescription(
         metadata = Map.copyOf(metadata);
     }
 
-    /** Returns a description without capabilities and metadata, of no cluster yet. */
+    /** Returns a description without capabilities or metadata, for a node that does not belong to a cluster yet. */
     public static NodeDescription of(String host, int port) {
         return new NodeDescription(host, port, List.of(), Map.of(), 0);
     }
@@ -48,8 +49,8 @@ public record NodeDescription(
     }
 
     /**
-     * Returns a copy for a member of the cluster founded in {@code epoch}, such as a node that kept its log over a
-     * restart.
+     * Returns a copy in which the node declares that it already belongs to the cluster that was bootstrapped in
+     * {@code epoch}. Use this, for example, when a node restarts and still has its Raft log.
      */
     public NodeDescription memberOfEpoch(long epoch) {
         return new NodeDescription(host, port, capabilities, metadata, epoch);

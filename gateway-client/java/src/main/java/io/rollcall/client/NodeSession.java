@@ -12,11 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node registered with the gateway: sends heartbeats, registers again when its lease expired, the gateway lost
- * its state or the namespace was reset, and ends when another process registered as this node or the node was removed.
+ * Keeps a node registered with the gateway by sending heartbeats. The session registers again if its lease expires, the
+ * gateway loses its state, or an operator resets the namespace's bootstrap state. The session ends if another process
+ * registers as the same node, or if the node is removed.
  *
- * <p>All methods may be called from any thread. Heartbeats are sent, and the {@link SessionListener} is called, on daemon
- * threads that all sessions of the JVM share.
+ * <p>This class is thread-safe. Heartbeats and {@link SessionListener} callbacks run on daemon threads that all
+ * sessions in the JVM share.
  */
 public final class NodeSession implements AutoCloseable {
 
@@ -30,8 +31,8 @@ public final class NodeSession implements AutoCloseable {
     NodeSession(RetryingCalls calls, SessionLoop loop) {
         this.calls = calls;
         this.loop = loop;
-        this.observer = loop::saw;
-        calls.observe(observer);
+        this.observer = loop::onRevision;
+        calls.addObserver(observer);
     }
 
     /** Returns the node's id, from its certificate. */
@@ -44,19 +45,24 @@ public final class NodeSession implements AutoCloseable {
         return loop.current();
     }
 
-    /** Returns whether this node is told to found the cluster; all others join. */
+    /**
+     * Returns whether this node must bootstrap (create) the cluster. If false, the node must join the cluster instead.
+     */
     public boolean isBootstrap() {
         return registration().bootstrap();
     }
 
-    /** Returns the bootstrap epoch of the session. */
+    /**
+     * Returns the bootstrap epoch in which this session last registered. The epoch increases whenever the cluster has
+     * to be bootstrapped again.
+     */
     public long epoch() {
         return registration().epoch();
     }
 
-    /** Returns the revision of the latest registration. */
+    /** Returns the namespace's revision as of the session's latest registration. */
     public Revision revision() {
-        return registration().at();
+        return registration().revision();
     }
 
     /** Returns the leader as of the latest registration; {@link GatewayClient#leader} returns the current one. */
@@ -64,7 +70,10 @@ public final class NodeSession implements AutoCloseable {
         return registration().leader();
     }
 
-    /** Returns the other nodes as of the latest registration; {@link GatewayClient#nodes} returns the current ones. */
+    /**
+     * Returns the namespace's other nodes as of the latest registration. For the current list, use
+     * {@link GatewayClient#nodes}.
+     */
     public List<Node> members() {
         return registration().members();
     }
@@ -75,67 +84,76 @@ public final class NodeSession implements AutoCloseable {
     }
 
     /**
-     * Returns when the gateway was first found unreachable, or refusing; empty while it answers. The session keeps trying;
-     * the cluster's own work goes on without a gateway.
+     * Returns the time at which the gateway became unreachable or began refusing calls, or empty if the gateway is
+     * responding normally. The session keeps retrying during an outage, and the cluster itself can keep working without
+     * a gateway.
      */
     public Optional<Instant> disconnectedSince() {
         return loop.disconnectedSince();
     }
 
     /**
-     * Replaces the node's address, capabilities and metadata; blocks for at most the client's deadline. They are kept for
-     * the next registration if the gateway is not reached.
+     * Replaces the node's address, capabilities and metadata. Blocks for at most the client's deadline. If the gateway
+     * is unreachable, the new details are kept for the next registration.
      *
-     * @throws GatewayException if the gateway refused or was not reached
-     * @throws IllegalStateException if the session is over
+     * @throws GatewayException if the gateway refused the call or was unreachable
+     * @throws IllegalStateException if the session has ended
      */
     public Registration update(NodeDescription description) {
         return loop.update(description);
     }
 
     /**
-     * Reports the leader; blocks for at most the client's deadline. An accepted report confirms the founding of the
-     * cluster, and implies {@link #joined}.
+     * Reports to the gateway which node is the leader. Blocks for at most the client's deadline. After accepting a
+     * report, the gateway chooses no other bootstrap node in the current epoch. An accepted report that includes a term
+     * also has the effect of {@link #markJoined}.
      *
-     * @param leaderId this node or another member
-     * @param term the Raft term under which it was elected, 1 or more
-     * @throws GatewayException if the gateway refused the call or was not reached; an outdated report is not an
-     *     exception but an answer
+     * @param leaderId the id of this node or of another member
+     * @param term the Raft term in which the leader was elected, at least 1
+     * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
+     *     not cause an exception; check {@link LeaderReport#accepted}.
      */
     public LeaderReport reportLeader(int leaderId, OptionalLong term) {
         UpdateLeaderResponse reply = calls.call(
                 GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReport.request(leaderId, loop.incarnation(), term));
         LeaderReport report = LeaderReport.of(reply);
         if (report.accepted() && term.isPresent()) {
-            loop.memberOf(reply.getEpoch());
+            loop.setMemberOfEpoch(reply.getEpoch());
         }
         return report;
     }
 
     /**
-     * Declares that this node has founded or joined the cluster of its epoch. When the session registers again, it is
-     * never told to found another one, even by a gateway that lost its state; a reset by an operator undoes this.
+     * Records that this node has bootstrapped or joined the cluster in the current epoch. If the session later has to
+     * register again, it declares that the node already belongs to a cluster. This prevents the node from being chosen
+     * to bootstrap a second cluster, even if the gateway has lost its state. The recorded membership is cleared when an
+     * operator resets the namespace's bootstrap state.
      */
-    public void joined() {
-        loop.memberOf(epoch());
+    public void markJoined() {
+        loop.setMemberOfEpoch(epoch());
     }
 
     /**
-     * Ends the session and removes the node, within about four seconds. Does not throw if the gateway is unavailable:
-     * the lease then expires by itself. Idempotent, also after the session's end.
+     * Ends the session and deregisters the node, which takes at most about four seconds. If the gateway is unavailable,
+     * this method does not throw, and the node's lease is left to expire. Does nothing if the session has already
+     * ended.
      */
     @Override
     public void close() {
-        calls.forget(observer);
+        calls.removeObserver(observer);
         if (!loop.close()) {
             return;
         }
-        // An interrupted thread may also close: the interrupt would cancel the call before it began.
+        // Clear the interrupt flag temporarily, because a pending interrupt would cancel the RemoveNode call
+        // immediately.
         boolean interrupted = Thread.interrupted();
         try {
             loop.leave(LEAVE_DEADLINE);
         } catch (GatewayException | IllegalStateException e) {
-            log.warn("Node {} could not say that it leaves; its lease will expire: {}", nodeId(), e.getMessage());
+            log.warn(
+                    "Node {} could not deregister, so it stays registered until its lease expires: {}",
+                    nodeId(),
+                    e.getMessage());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -4,22 +4,22 @@ import java.util.Locale;
 
 /** A node's status, as seen by the gateway. */
 public enum NodeStatus {
-    /** Used by older gateways. */
+    /** The node is joining the cluster. Only legacy gateways report this status. */
     JOINING,
-    /** Heard from lately. */
+    /** The node has sent a heartbeat recently. */
     ACTIVE,
-    /** Silent for too long, though its lease still runs. */
+    /** The node has missed heartbeats or its heartbeat stream broke, but its lease has not expired yet. */
     SUSPECTED,
-    /** Its lease expired. */
+    /** The node's lease has expired. */
     FAILED,
-    /** Used by older gateways. */
+    /** The node is leaving the cluster. Only legacy gateways report this status. */
     LEAVING,
-    /** A status that this client does not know. */
+    /** A status that this client version does not recognize. */
     OTHER;
 
-    static NodeStatus of(String word) {
+    static NodeStatus of(String wireName) {
         for (NodeStatus status : values()) {
-            if (status.name().toLowerCase(Locale.ROOT).equals(word)) {
+            if (status.name().toLowerCase(Locale.ROOT).equals(wireName)) {
                 return status;
             }
         }

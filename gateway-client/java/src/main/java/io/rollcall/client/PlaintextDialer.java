@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Dials in plaintext without a token, to loopback addresses only; for tests against a fake. */
+/** Connects in plaintext and without a token, for tests against a fake gateway. Only loopback addresses are allowed. */
 final class PlaintextDialer implements Dialer {
 
-    private final Limits limits;
+    private final CallLimits limits;
     private final List<ClientInterceptor> interceptors;
 
-    PlaintextDialer(Limits limits, List<ClientInterceptor> interceptors) {
+    PlaintextDialer(CallLimits limits, List<ClientInterceptor> interceptors) {
         this.limits = limits;
         this.interceptors = interceptors;
     }
@@ -23,7 +23,8 @@ final class PlaintextDialer implements Dialer {
     @Override
     public ManagedChannel dial(Target target) {
         if (!target.isLoopback()) {
-            throw new IllegalArgumentException("plaintext target: " + target + " (expected: a loopback address)");
+            throw new IllegalArgumentException(
+                    "cannot connect to " + target + " without TLS: only loopback addresses are allowed");
         }
         return NettyChannelBuilder.forAddress(target.host(), target.port())
                 .usePlaintext()

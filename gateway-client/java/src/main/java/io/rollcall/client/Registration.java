@@ -6,37 +6,41 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The gateway's answer to a registration.
+ * The gateway's response to a registration.
  *
- * @param incarnation names the registration session; 64 bits, not zero
- * @param bootstrap whether this node is told to found the cluster; all others join
- * @param term the Raft term on record; 0: none
- * @param heartbeatInterval how often the gateway wants to hear from the node
- * @param nodeTimeout the silence after which the lease expires
- * @param leader as of the registration; empty: unknown
- * @param members the other nodes as of the registration, ordered by id
+ * @param incarnation the nonzero 64-bit number that identifies the session
+ * @param bootstrap whether this node must bootstrap (create) the cluster. If false, the node must join the cluster
+ *     instead.
+ * @param term the recorded Raft term, or 0 if there is none
+ * @param heartbeatInterval the interval at which the gateway expects heartbeats
+ * @param nodeTimeout the time without a heartbeat after which the lease expires
+ * @param leader the leader at the time of the registration, or empty if no leader was known
+ * @param members the namespace's nodes as of the registration, excluding this node, ordered by id
  */
 public record Registration(
         int nodeId,
         long incarnation,
         boolean bootstrap,
-        Revision at,
+        Revision revision,
         long term,
         Duration heartbeatInterval,
         Duration nodeTimeout,
         Optional<Node> leader,
         List<Node> members) {
 
-    private static final Duration USUAL_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_NODE_TIMEOUT = Duration.ofMinutes(5);
 
     public Registration {
         members = List.copyOf(members);
     }
 
-    /** Returns the bootstrap epoch of the session. */
+    /**
+     * Returns the bootstrap epoch in which the node registered. The epoch increases whenever the cluster has to be
+     * bootstrapped again.
+     */
     public long epoch() {
-        return at.epoch();
+        return revision.epoch();
     }
 
     static Registration of(long incarnation, RegisterNodeResponse reply) {
@@ -46,8 +50,8 @@ public record Registration(
                 reply.getIsBootstrap(),
                 Revision.of(reply),
                 reply.getTerm(),
-                Wire.millisOr(reply.getHeartbeatIntervalMs(), USUAL_INTERVAL),
-                Wire.millisOr(reply.getNodeTimeoutMs(), USUAL_TIMEOUT),
+                WireTime.millisOr(reply.getHeartbeatIntervalMs(), DEFAULT_HEARTBEAT_INTERVAL),
+                WireTime.millisOr(reply.getNodeTimeoutMs(), DEFAULT_NODE_TIMEOUT),
                 reply.hasLeader() ? Optional.of(Node.of(reply.getLeader())) : Optional.empty(),
                 Node.listOf(reply.getNodesList()));
     }

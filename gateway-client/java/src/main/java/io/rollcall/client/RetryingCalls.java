@@ -22,30 +22,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes calls within a deadline and retries at the next address if one is unavailable: every method may be repeated,
- * since a registration carries its incarnation. Blocks the calling thread; an interrupt cancels the call.
+ * Makes gateway calls with a deadline, and retries at the next address if the current address is unavailable. Every RPC
+ * is safe to retry. Even a registration is idempotent, because it carries a session id (the incarnation) that lets the
+ * gateway recognize a repeat. Calls block the calling thread, and interrupting the thread cancels the call.
  */
 final class RetryingCalls {
 
     private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
 
     private final ChannelPool pool;
-    private final Limits limits;
+    private final CallLimits limits;
     private final CopyOnWriteArrayList<Consumer<Revision>> observers = new CopyOnWriteArrayList<>();
-    /** The registry that answered last; empty: none yet, or an older gateway's. */
-    private final AtomicReference<String> registry = new AtomicReference<>("");
+    /**
+     * The registry id from the latest response. A registry id identifies the gateway's store. The value is empty if no
+     * response has arrived yet, or if the gateway is a legacy gateway, which sends no registry id.
+     */
+    private final AtomicReference<String> lastRegistryId = new AtomicReference<>("");
 
-    RetryingCalls(ChannelPool pool, Limits limits) {
+    RetryingCalls(ChannelPool pool, CallLimits limits) {
         this.pool = pool;
         this.limits = limits;
     }
 
-    /** Passes the revision of each reply to {@code observer}, on the thread that made the call. */
-    void observe(Consumer<Revision> observer) {
+    /**
+     * Registers an observer that receives the revision of each reply. The observer runs on the thread that made the
+     * call.
+     */
+    void addObserver(Consumer<Revision> observer) {
         observers.add(observer);
     }
 
-    void forget(Consumer<Revision> observer) {
+    void removeObserver(Consumer<Revision> observer) {
         observers.remove(observer);
     }
 
@@ -54,119 +61,132 @@ final class RetryingCalls {
     }
 
     /**
-     * @param atMost shortens the deadline, never lengthens it
-     * @throws GatewayException if no address answered, or the call was refused; if all were unavailable, the exception
-     *     with the longest requested wait
+     * Makes a unary call, trying each address in turn.
+     *
+     * @param timeout how long to wait for the response. If the client's configured deadline is shorter, the deadline
+     *     applies instead.
+     * @throws GatewayException if the call was refused or no address responded. If all addresses were unavailable, the
+     *     exception describes one of the failures, preferring a transient failure and then the longest retry delay.
      */
-    <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration atMost) {
+    <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         CallOptions bounded = CallOptions.DEFAULT.withDeadlineAfter(
-                Math.max(1, deadline(atMost).toMillis()), TimeUnit.MILLISECONDS);
-        @Nullable GatewayException patient = null;
-        for (int tried = 1; ; ) {
+                Math.max(1, deadline(timeout).toMillis()), TimeUnit.MILLISECONDS);
+        @Nullable GatewayException bestFailure = null;
+        for (int attempts = 1; ; ) {
             ServerChannel server = pool.preferred();
             CallOptions options = needsToken(method) ? withToken(bounded, server) : bounded;
             try {
                 R reply = ClientCalls.blockingUnaryCall(server.channel(), method, options, request);
-                answered(server, reply);
+                recordResponse(server, reply);
                 return reply;
             } catch (StatusRuntimeException e) {
                 Status.Code code = e.getStatus().getCode();
-                failed(server, code);
+                recordFailure(server, code);
                 GatewayException failure = server.describe(e);
                 if (code != Status.Code.UNAVAILABLE) {
                     throw failure;
                 }
-                patient = patient == null ? failure : GatewayException.moreHopeful(patient, failure);
-                // A channel retired between lookup and use says nothing about its address.
-                boolean saidNothing = server.isRetired() && failure.retryAfter().isEmpty();
-                if (!saidNothing && tried++ >= pool.size()) {
-                    throw patient;
+                bestFailure = bestFailure == null ? failure : GatewayException.preferredForRetry(bestFailure, failure);
+                // If another thread shut down (retired) the channel just before this call, the failure does not mean
+                // that the gateway is unavailable. Do not count such a failure as an attempt.
+                boolean isInconclusive =
+                        server.isRetired() && failure.retryAfter().isEmpty();
+                if (!isInconclusive && attempts++ >= pool.size()) {
+                    throw bestFailure;
                 }
             }
         }
     }
 
-    /** Returns how long to wait for an answer: the client's deadline, or {@code atMost} if that is shorter. */
-    Duration deadline(Duration atMost) {
-        return atMost.compareTo(limits.deadline()) < 0 ? atMost : limits.deadline();
+    /** Returns the shorter of the client's deadline and {@code timeout}. */
+    Duration deadline(Duration timeout) {
+        return timeout.compareTo(limits.deadline()) < 0 ? timeout : limits.deadline();
     }
 
-    /** Returns what changes when a file of the credentials does. */
+    /** Returns a value that changes whenever a credential file changes. */
     List<String> credentialStamps() {
         return pool.stamps();
     }
 
-    /** Returns how long the caller's certificate and token are valid. */
+    /** Returns the validity periods of the client's certificate and token. */
     List<Validity> credentials() {
         return pool.credentials();
     }
 
-    /** Returns the channel of the next call. */
+    /** Returns the channel that the next call will use. */
     ServerChannel preferred() {
         return pool.preferred();
     }
 
-    /** Opens a stream of heartbeats on that channel; see {@link BeatStream#open}. */
-    BeatStream keepAlive(ServerChannel server, BiConsumer<BeatStream, GatewayException> whenBroken) {
-        return BeatStream.open(server, withToken(CallOptions.DEFAULT, server), whenBroken);
+    /** Opens a heartbeat stream on the given channel. See {@link HeartbeatStream#open}. */
+    HeartbeatStream openHeartbeatStream(ServerChannel server, BiConsumer<HeartbeatStream, GatewayException> onBroken) {
+        return HeartbeatStream.open(server, withToken(CallOptions.DEFAULT, server), onBroken);
     }
 
-    /** Records an answer to a call or on a stream. */
-    void answered(ServerChannel server, Message reply) {
-        answered(server);
+    /**
+     * Records that the gateway responded, either to a unary call or on a stream. Passes the response's revision to the
+     * observers.
+     */
+    void recordResponse(ServerChannel server, Message reply) {
+        recordResponse(server);
         Revision revision = Revision.of(reply);
-        String before = registry.getAndSet(revision.registryId());
-        if (!before.isEmpty() && !before.equals(revision.registryId())) {
+        String previous = lastRegistryId.getAndSet(revision.registryId());
+        if (!previous.isEmpty() && !previous.equals(revision.registryId())) {
             log.warn(
-                    "Gateway {} serves registry {}, the answers before were of {}: all that was learned is fetched again."
-                            + " Several targets must be addresses of one registry",
+                    "Gateway {} serves registry {}, but earlier responses came from registry {}; resynchronizing."
+                            + " If several targets are configured, they must all serve the same registry",
                     server,
                     revision.registryId(),
-                    before);
+                    previous);
         }
         observers.forEach(observer -> observer.accept(revision));
     }
 
-    /** Records an answer that has no revision. */
-    void answered(ServerChannel server) {
-        server.answered();
-        pool.tryHome();
+    /** Records that the gateway responded, without notifying the revision observers. */
+    void recordResponse(ServerChannel server) {
+        server.recordResponse();
+        pool.probePrimaryIfDue();
     }
 
-    /** Records a failed call. */
-    void failed(ServerChannel server, Status.Code code) {
-        server.failed(code);
+    /**
+     * Records a failed call, and fails over to the next address if the gateway was unavailable or did not respond in
+     * time.
+     */
+    void recordFailure(ServerChannel server, Status.Code code) {
+        server.recordFailure(code);
         if (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
-            pool.turnAwayFrom(server);
+            pool.failOverFrom(server);
         }
     }
 
     /**
-     * Opens a stream and passes on each message until the gateway ends it, without a deadline. The next message is
-     * requested after {@code each} has returned. An exception from {@code each} ends the stream.
+     * Opens a server stream without a deadline, and passes each message to {@code consumer} until the gateway closes
+     * the stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
+     * cancels the stream.
      *
-     * @throws GatewayException if the stream broke or was refused; the next attempt then goes to the next address
+     * @throws GatewayException if the stream broke or was refused. If the address was unavailable, the next attempt
+     *     uses the next address.
      */
-    <Q extends Message, R extends Message> void stream(MethodDescriptor<Q, R> method, Q request, Consumer<R> each) {
+    <Q extends Message, R extends Message> void stream(MethodDescriptor<Q, R> method, Q request, Consumer<R> consumer) {
         ServerChannel server = pool.preferred();
         CallOptions options = withToken(CallOptions.DEFAULT, server);
         Context.CancellableContext call = Context.current().withCancellation();
-        Context before = call.attach();
-        Runnable hangUp = () -> call.cancel(null);
-        server.hold(hangUp);
+        Context previous = call.attach();
+        Runnable canceler = () -> call.cancel(null);
+        server.registerStream(canceler);
         try {
             Iterator<R> replies = ClientCalls.blockingServerStreamingCall(server.channel(), method, options, request);
             while (replies.hasNext()) {
                 R reply = replies.next();
-                answered(server, reply);
-                each.accept(reply);
+                recordResponse(server, reply);
+                consumer.accept(reply);
             }
         } catch (StatusRuntimeException e) {
-            failed(server, e.getStatus().getCode());
+            recordFailure(server, e.getStatus().getCode());
             throw server.describe(e);
         } finally {
-            server.release(hangUp);
-            call.detach(before);
+            server.unregisterStream(canceler);
+            call.detach(previous);
             call.cancel(null);
         }
     }

@@ -4,22 +4,25 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 
 /**
- * The revision that a reply describes.
+ * Identifies a point in a namespace's change history. Each response carries the revision at which it was produced. Two
+ * revision numbers are comparable only if they have the same registry id and branch.
  *
- * @param registryId made with the gateway's store: numbers compare only within one; empty at an older gateway
- * @param epoch the bootstrap epoch; 0 at an older gateway
- * @param number counts the changes of the namespace
- * @param branch the gateway start that made it, which distinguishes a number that is assigned again; 0 at an older
- *     gateway
+ * @param registryId the id that was generated when the gateway's store was created. Empty for a legacy gateway.
+ * @param epoch the bootstrap epoch, which increases whenever the cluster has to be bootstrapped again. It is 0 for a
+ *     legacy gateway.
+ * @param number the count of changes to the namespace
+ * @param branch identifies the line of history that the revision belongs to, like a PostgreSQL timeline. After the
+ *     gateway's store is restored from a backup, revision numbers are reused, and the branch distinguishes the new
+ *     revisions from the old ones. It is 0 for a legacy gateway.
  */
 public record Revision(String registryId, long epoch, long number, long branch) {
 
-    /** Creates a revision without a known branch. */
+    /** Creates a revision with {@code branch} set to 0, which means that the branch is unknown. */
     public Revision(String registryId, long epoch, long number) {
         this(registryId, epoch, number, 0);
     }
 
-    /** Reads the revision from the common fields of a reply. */
+    /** Reads the revision from a reply of any type. Every reply type has the same four revision fields. */
     static Revision of(Message reply) {
         Descriptor type = reply.getDescriptorForType();
         return new Revision(

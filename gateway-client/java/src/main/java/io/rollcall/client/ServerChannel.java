@@ -12,11 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The channel to one address, and its state as of the last calls. Any thread. */
+/** The channel to one gateway address. Tracks failed calls to decide when to reconnect. Thread-safe. */
 final class ServerChannel {
 
-    /** Consecutive deadlines after which the connection itself is suspected: a dead peer sends no reset. */
-    private static final int SUSPICIOUS = 2;
+    /**
+     * The connection is reopened after this many consecutive calls have timed out. If the gateway's host crashes, no
+     * TCP reset is sent, so the connection appears to stay open while every call times out.
+     */
+    private static final int MAX_MISSED_DEADLINES = 2;
 
     private final Target target;
     private final ManagedChannel channel;
@@ -34,10 +37,13 @@ final class ServerChannel {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             connectAtNextCall();
         }
-        return ClientInterceptors.intercept(channel, new LostConnections());
+        return ClientInterceptors.intercept(channel, new LostConnectionInterceptor());
     }
 
-    /** gRPC's own pause between attempts grows to two minutes; here the caller decides when to retry. */
+    /**
+     * Makes the next call open a new connection immediately. This bypasses gRPC's own reconnect backoff, which grows to
+     * two minutes, so that only the client's retry logic determines the delay.
+     */
     private void connectAtNextCall() {
         channel.enterIdle();
     }
@@ -47,53 +53,61 @@ final class ServerChannel {
         return dialer.token();
     }
 
-    /** Says why a call or stream failed. */
+    /** Converts the failure of a call or stream into an exception that explains the cause. */
     GatewayException describe(StatusRuntimeException failure) {
         return GatewayException.of(failure, target, dialer.fault(target, failure));
     }
 
-    void answered() {
+    void recordResponse() {
         missedDeadlines.set(0);
     }
 
-    void failed(Status.Code code) {
-        // A call may fail before the channel's state changes, so the next one must not depend on that state alone.
+    void recordFailure(Status.Code code) {
+        // Reset gRPC's reconnect backoff. The channel() method also resets the backoff, but only in the
+        // TRANSIENT_FAILURE state, and a call can fail before the channel has entered that state.
         if (code == Status.Code.UNAVAILABLE && channel.getState(false) != ConnectivityState.READY) {
             connectAtNextCall();
         }
-        if (code == Status.Code.DEADLINE_EXCEEDED && missedDeadlines.incrementAndGet() >= SUSPICIOUS) {
+        if (code == Status.Code.DEADLINE_EXCEEDED && missedDeadlines.incrementAndGet() >= MAX_MISSED_DEADLINES) {
             missedDeadlines.set(0);
             channel.enterIdle();
         }
     }
 
-    /** Accepts no more calls. Calls in flight continue until their deadline; streams, which have none, are ended. */
+    /**
+     * Shuts down this channel because it is being replaced. Unary calls in flight may continue until their deadline.
+     * Open streams are canceled, because they have no deadline and would keep the connection open indefinitely.
+     */
     void retire() {
         channel.shutdown();
         streams.forEach(Runnable::run);
     }
 
-    /** @param hangUp ends a stream of this channel; run on the thread that retires the channel */
-    void hold(Runnable hangUp) {
-        streams.add(hangUp);
+    /**
+     * Registers a stream so that it is canceled when this channel is shut down by {@link #retire}.
+     *
+     * @param canceler a callback that cancels the stream. It normally runs on the thread that calls {@link #retire}. If
+     *     the channel has already been shut down, the callback runs immediately on the calling thread.
+     */
+    void registerStream(Runnable canceler) {
+        streams.add(canceler);
         if (isRetired()) {
-            hangUp.run();
+            canceler.run();
         }
     }
 
-    void release(Runnable hangUp) {
-        streams.remove(hangUp);
+    void unregisterStream(Runnable canceler) {
+        streams.remove(canceler);
     }
 
     boolean isRetired() {
         return channel.isShutdown();
     }
 
-    void hangUp() {
+    void shutdownNow() {
         channel.shutdownNow();
     }
 
-    /** Returns the address. */
     @Override
     public String toString() {
         return target.toString();

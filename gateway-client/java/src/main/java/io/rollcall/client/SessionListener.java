@@ -4,49 +4,55 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * Receives the events of a session, one at a time; the first ones on the registering thread. Return soon, since
- * heartbeats wait. Exceptions are logged and the session continues. A {@link WatchListener} receives those of the cluster:
- * nodes that join, leave or are suspected, and new leaders.
+ * Receives the events of a {@link NodeSession}, one at a time. The events of the first registration are delivered on
+ * the thread that registers the node, and later events on a background thread. Callbacks should return quickly, because
+ * a running callback delays heartbeats. If a callback throws, the exception is logged and the session continues.
+ *
+ * <p>To be notified when other nodes join or leave, or when the leader changes, use a {@link WatchListener}.
  */
 public interface SessionListener {
 
-    /** Called after each registration; the bootstrap flag, epoch and incarnation may have changed. */
+    /**
+     * Called after each registration. A new registration may differ from the previous one in its epoch, in its session
+     * id (incarnation), and in whether this node must bootstrap the cluster.
+     */
     default void registered(Registration registration) {}
 
     /**
-     * Called after {@link #registered} if this node is told to found the cluster; all others join. It may happen at a later
-     * registration too, when the cluster was reset or the first founder was lost.
+     * Called after {@link #registered} if this node must bootstrap the cluster. A node can also become the bootstrap
+     * node when its session registers again. That happens after an operator resets the namespace's bootstrap state, or
+     * after the original bootstrap node fails before forming the cluster.
      */
     default void becameBootstrap(Registration registration) {}
 
     /**
-     * Called for each heartbeat that was not acknowledged, also by another address. The node's lease lasts for {@link
-     * Registration#nodeTimeout} after the last one that was.
+     * Called each time a heartbeat fails, meaning that no gateway acknowledged it. The node's lease lasts for
+     * {@link Registration#nodeTimeout} after the last acknowledged heartbeat.
      */
-    default void heartbeatLost(GatewayException why) {}
+    default void heartbeatLost(GatewayException cause) {}
 
     /**
-     * Called once for a certificate or token that nobody has renewed although less than a tenth of its time is left, a day
-     * at most.
+     * Called once for each certificate or token that is about to expire and has not been renewed. The warning comes one
+     * day before expiry, or when a tenth of the credential's lifetime remains, whichever is later.
      */
-    default void credentialsEndSoon(Path file, Instant end) {}
+    default void credentialsExpireSoon(Path file, Instant expiresAt) {}
 
     /**
-     * Called when the gateway does not answer or refuses; the session keeps trying. Called once per outage, and again
-     * if the code or reason changes. A refusal ({@link GatewayException#isTransient} is false) needs action, such as
-     * renewing a token.
+     * Called when the gateway stops responding or refuses calls. The session keeps retrying. This method is called once
+     * per outage, and again if the status code or reason changes. If {@link GatewayException#isTransient} is false, the
+     * problem needs action, such as renewing a token.
      */
-    default void outage(GatewayException why) {}
+    default void outage(GatewayException cause) {}
 
-    /** Called when the gateway answers again. */
+    /** Called when the gateway responds again after an outage. */
     default void recovered() {}
 
     /**
-     * Called when another process registered as this node: stop acting as it. The session is over and does not register
-     * again.
+     * Called when another process has registered as this node. The application must stop acting as that node. The
+     * session has ended and does not register again.
      */
     default void replaced() {}
 
-    /** Called when the node was removed. The session is over and does not register again. */
+    /** Called when the node has been removed from the namespace. The session has ended and does not register again. */
     default void removed() {}
 }

@@ -20,91 +20,100 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one node registered.
+ * The state machine that keeps one node registered.
  *
  * <pre>
- *              acknowledged                      acknowledged, epoch risen
- *                ┌──────┐   not_found: EXPIRED, UNKNOWN, RESET
- *   join ──► REGISTERED ◄┘ ─────────────────────────────► REJOINING ──► REGISTERED, with a new incarnation
- *                └── not_found: REPLACED, REMOVED ──► over
+ *   (start)    → REGISTERED   join() succeeds
+ *   REGISTERED → REGISTERED   a heartbeat is acknowledged in the same epoch
+ *   REGISTERED → REJOINING    a heartbeat is acknowledged, but with a higher epoch
+ *   REGISTERED → REJOINING    a heartbeat returns not_found with the reason EXPIRED, UNKNOWN or RESET
+ *   REJOINING  → REGISTERED   the node registers again, with a new session id (incarnation)
+ *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
+ *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
  * </pre>
  *
- * <p>{@link #join} runs on the caller's thread, then {@link #step} on the session's thread only: it makes one call and
- * schedules the next step. Both write the volatile fields; any thread reads them. {@link #close} and {@link #memberOf}
- * come from any thread.
+ * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
+ * makes one call to the gateway and schedules the next step. {@code join} and {@code step} write the volatile fields,
+ * which any thread may read. {@link #close} and {@link #setMemberOfEpoch} may be called from any thread.
  */
 final class SessionLoop {
 
     private static final Logger log = LoggerFactory.getLogger(SessionLoop.class);
-    private static final Duration LONGEST_PAUSE_OF_JOIN = Duration.ofSeconds(5);
-    private static final Duration SHORTEST_DEADLINE = Duration.ofSeconds(1);
-    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(20);
+    private static final Duration MAX_JOIN_BACKOFF = Duration.ofSeconds(5);
+    private static final Duration MIN_DEADLINE = Duration.ofSeconds(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
 
     private final RetryingCalls calls;
     private final int nodeId;
     private volatile NodeDescription description;
-    private final SessionNews news;
-    private final Heartbeats heartbeats;
-    private final SessionTime time;
+    private final SessionNotifier notifier;
+    private final HeartbeatSender heartbeats;
+    private final SessionScheduler scheduler;
     private final RandomGenerator random;
     private final Backoff backoff;
-    private final LongPause longPause;
+    private final LongBackoff longBackoff;
 
-    /** Held while a call of the session is made: two at once could end in a session that displaces itself. */
-    private final ReentrantLock turn = new ReentrantLock();
+    /**
+     * Serializes this session's calls to the gateway. If two registrations with different session ids (incarnations)
+     * ran concurrently, the gateway could treat one as replacing the other, which would end the session.
+     */
+    private final ReentrantLock callLock = new ReentrantLock();
 
     private volatile SessionState state = SessionState.REJOINING;
     private volatile @Nullable Registration registration;
     private volatile long incarnation;
     private volatile long memberOfEpoch;
-    /** Whether a registration of this incarnation may have arrived although its answer did not. */
+    /**
+     * True after a registration attempt failed with an unknown outcome. The gateway may have registered the current
+     * session id (incarnation) even though no response arrived.
+     */
     private boolean inDoubt;
-    /** The end of the wait that the gateway asked for, by {@link SessionTime#nanoTime}; guarded by this. */
-    private long quietUntil;
+    /**
+     * The earliest time at which the next call may be made, as a {@link SessionScheduler#nanoTime} value. It is set
+     * when the gateway requests a retry delay. Guarded by {@code this}.
+     */
+    private long retryNotBefore;
 
     SessionLoop(
             RetryingCalls calls,
             int nodeId,
             NodeDescription description,
             SessionListener listener,
-            SessionTime time,
+            SessionScheduler scheduler,
             RandomGenerator random) {
         this.calls = calls;
         this.nodeId = nodeId;
         this.description = description;
-        this.news = new SessionNews(nodeId, listener);
-        this.heartbeats = new Heartbeats(calls, random, this::streamBroke);
-        this.time = time;
-        this.quietUntil = time.nanoTime();
+        this.notifier = new SessionNotifier(nodeId, listener);
+        this.heartbeats = new HeartbeatSender(calls, random, this::onStreamBroken);
+        this.scheduler = scheduler;
+        this.retryNotBefore = scheduler.nanoTime();
         this.random = random;
         this.backoff = new Backoff(random);
-        this.longPause = new LongPause(time, random, calls::credentialStamps);
+        this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
         this.memberOfEpoch = description.memberOfEpoch();
         this.incarnation = freshIncarnation();
     }
 
-    /** Registers for the first time, trying for up to {@code patience}; then the steps begin. */
-    void join(Duration patience) {
-        long start = time.nanoTime();
+    /** Performs the first registration, retrying for up to {@code timeout}, and then schedules the first heartbeat. */
+    void join(Duration timeout) {
+        long start = scheduler.nanoTime();
         while (true) {
-            Duration left = patience.minusNanos(time.nanoTime() - start);
+            Duration remaining = timeout.minusNanos(scheduler.nanoTime() - start);
             try {
-                // The last attempt, too, has the time to find out what is wrong.
-                registered(attempt(left.compareTo(SHORTEST_DEADLINE) > 0 ? left : SHORTEST_DEADLINE));
+                // Allow at least MIN_DEADLINE even if the timeout has almost elapsed, so that the last attempt reports
+                // the real error instead of just timing out.
+                onRegistered(attemptRegistration(remaining.compareTo(MIN_DEADLINE) > 0 ? remaining : MIN_DEADLINE));
                 return;
             } catch (GatewayException e) {
-                Duration pause = backoff.next(e, LONGEST_PAUSE_OF_JOIN);
-                left = patience.minusNanos(time.nanoTime() - start);
-                if (!e.isTransient() || pause.compareTo(left) >= 0) {
+                Duration pause = backoff.next(e, MAX_JOIN_BACKOFF);
+                remaining = timeout.minusNanos(scheduler.nanoTime() - start);
+                if (!e.isTransient() || pause.compareTo(remaining) >= 0) {
                     throw e;
                 }
-                log.info(
-                        "Node {} is not registered yet, next attempt in {} ms: {}",
-                        nodeId,
-                        pause.toMillis(),
-                        e.getMessage());
+                log.info("Node {} could not register; retrying in {} ms: {}", nodeId, pause.toMillis(), e.getMessage());
                 try {
-                    time.sleep(pause);
+                    scheduler.sleep(pause);
                 } catch (InterruptedException interrupted) {
                     Thread.currentThread().interrupt();
                     throw e;
@@ -113,129 +122,147 @@ final class SessionLoop {
         }
     }
 
-    /** Makes one call and schedules the next. Never throws, since that would silently stop the heartbeats. */
+    /**
+     * Sends one heartbeat or registration and schedules the next step. Never throws, because an exception would leave
+     * no step scheduled and silently stop the heartbeats.
+     */
     void step() {
-        if (state.isOver()) {
+        if (state.isTerminal()) {
             return;
         }
-        List<String> stamps = calls.credentialStamps(); // before the attempt: its listener may mend the files
-        turn.lock();
+        // Record the state of the credential files before the attempt. If the attempt fails, the listener may fix the
+        // files from its callback. longBackoff retries early only if the files differ from this recorded state.
+        List<String> stamps = calls.credentialStamps();
+        callLock.lock();
         try {
-            news.lasting(calls.credentials());
+            notifier.warnIfExpiring(calls.credentials());
             if (state == SessionState.REGISTERED) {
-                beat();
-            } else if (!state.isOver()) {
-                registered(attempt(deadline()));
+                sendHeartbeat();
+            } else if (!state.isTerminal()) {
+                onRegistered(attemptRegistration(deadline()));
             }
         } catch (GatewayException e) {
-            if (!state.isOver()) {
+            if (!state.isTerminal()) {
                 if (state == SessionState.REGISTERED) {
-                    news.heartbeatLost(e);
+                    notifier.heartbeatLost(e);
                 }
-                news.failed(e);
-                heed(e);
-                if (e.needsMending()) {
-                    longPause.before(stamps, this::step);
+                notifier.recordFailure(e);
+                applyRetryDelay(e);
+                if (e.needsIntervention()) {
+                    longBackoff.schedule(stamps, this::step);
                 } else {
-                    next(backoff.next(e, interval()));
+                    scheduleStep(backoff.next(e, interval()));
                 }
             }
         } catch (RuntimeException e) {
-            if (!state.isOver()) {
-                log.error("A step of node {}'s session failed; the session goes on", nodeId, e);
-                next(interval());
+            if (!state.isTerminal()) {
+                log.error("Unexpected error in the session of node {}; the session continues", nodeId, e);
+                scheduleStep(interval());
             }
         } finally {
-            turn.unlock();
+            callLock.unlock();
         }
     }
 
-    /** Schedules the next step after {@code delay}, but never sooner than the gateway asked. */
-    private synchronized void next(Duration delay) {
-        Duration quiet = Duration.ofNanos(quietUntil - time.nanoTime());
-        time.next(quiet.compareTo(delay) > 0 ? quiet : delay, this::step);
+    /**
+     * Schedules {@link #step} to run after {@code delay}. If the gateway has requested a retry delay that ends later,
+     * the step runs when that delay ends.
+     */
+    private synchronized void scheduleStep(Duration delay) {
+        Duration retryDelay = Duration.ofNanos(retryNotBefore - scheduler.nanoTime());
+        scheduler.schedule(retryDelay.compareTo(delay) > 0 ? retryDelay : delay, this::step);
     }
 
-    private synchronized void heed(GatewayException refusal) {
+    private synchronized void applyRetryDelay(GatewayException refusal) {
         refusal.retryAfter().ifPresent(delay -> {
-            long until = time.nanoTime() + delay.toNanos();
-            if (until - quietUntil > 0) { // a shorter delay does not replace a longer one
-                quietUntil = until;
+            long until = scheduler.nanoTime() + delay.toNanos();
+            if (until - retryNotBefore > 0) { // Only extend the wait, never shorten it.
+                retryNotBefore = until;
             }
         });
     }
 
     /**
-     * Handles the revision of any reply, on any thread: if its epoch is higher than the session's, checks at once (B5),
-     * or as soon as the gateway allows.
+     * Called with the revision of every response that the client receives. If the revision's epoch is higher than the
+     * session's epoch, the session must register again (guarantee B5). In that case, this method schedules a heartbeat,
+     * whose response triggers the new registration. The heartbeat is sent immediately, unless the gateway has requested
+     * a retry delay. May be called from any thread.
      */
-    void saw(Revision at) {
-        Registration known = registration;
-        if (state == SessionState.REGISTERED && known != null && at.epoch() > known.epoch()) {
-            next(Duration.ZERO);
+    void onRevision(Revision revision) {
+        Registration latest = registration;
+        if (state == SessionState.REGISTERED && latest != null && revision.epoch() > latest.epoch()) {
+            scheduleStep(Duration.ZERO);
         }
     }
 
-    /** Schedules a heartbeat soon, which opens the next stream. Any thread. */
-    private void streamBroke(GatewayException why, Duration pause) {
+    /**
+     * Handles a broken heartbeat stream by scheduling the next heartbeat early. That heartbeat opens a new stream. May
+     * be called from any thread.
+     */
+    private void onStreamBroken(GatewayException cause, Duration pause) {
         if (state == SessionState.REGISTERED) {
-            heed(why);
-            next(pause.compareTo(interval()) < 0 ? pause : interval());
+            applyRetryDelay(cause);
+            scheduleStep(pause.compareTo(interval()) < 0 ? pause : interval());
         }
     }
 
-    private void beat() {
-        HeartbeatResponse reply = heartbeats.beat(heartbeat(), deadline());
-        answered();
-        Registration known = current();
+    private void sendHeartbeat() {
+        HeartbeatResponse reply = heartbeats.send(heartbeatRequest(), deadline());
+        recordResponse();
+        Registration latest = current();
         if (!reply.getStatus().equals("acknowledged")) {
-            over(reply);
-        } else if (reply.getEpoch() > known.epoch()) {
-            anew(isOfEndedEpoch(Revision.of(reply)));
+            handleNotFound(reply);
+        } else if (reply.getEpoch() > latest.epoch()) {
+            registerAgain(hasEpochEnded(Revision.of(reply)));
         } else {
-            next(jittered(interval()));
+            scheduleStep(jittered(interval()));
         }
     }
 
-    /** Within one registry a higher epoch means that the cluster of the session's is gone, or never was. */
-    private boolean isOfEndedEpoch(Revision at) {
-        Registration known = registration;
-        return known != null && at.registryId().equals(known.at().registryId()) && at.epoch() > known.epoch();
+    /**
+     * Returns whether {@code revision} has the same registry id as the session's registration, but a higher epoch. A
+     * higher epoch means that this node's cluster has been reset, or never finished bootstrapping.
+     */
+    private boolean hasEpochEnded(Revision revision) {
+        Registration latest = registration;
+        return latest != null
+                && revision.registryId().equals(latest.revision().registryId())
+                && revision.epoch() > latest.epoch();
     }
 
-    private void over(HeartbeatResponse reply) {
+    private void handleNotFound(HeartbeatResponse reply) {
         switch (reply.getEnded()) {
             case REPLACED -> end(SessionState.REPLACED);
             case REMOVED -> end(SessionState.REMOVED);
-            default -> anew(isMembershipVoid(reply));
+            default -> registerAgain(isMembershipVoid(reply));
         }
     }
 
     private boolean isMembershipVoid(HeartbeatResponse notFound) {
-        return notFound.getEnded() == SessionEnd.RESET || isOfEndedEpoch(Revision.of(notFound));
+        return notFound.getEnded() == SessionEnd.RESET || hasEpochEnded(Revision.of(notFound));
     }
 
-    private void anew(boolean membershipIsVoid) {
+    private void registerAgain(boolean membershipIsVoid) {
         if (membershipIsVoid) {
             memberOfEpoch = 0;
         }
         incarnation = freshIncarnation();
         inDoubt = false;
-        if (become(SessionState.REJOINING)) {
-            log.info("Node {}'s registration is over; registers anew", nodeId);
-            registered(attempt(deadline()));
+        if (transitionTo(SessionState.REJOINING)) {
+            log.info("The registration of node {} is no longer valid; registering again", nodeId);
+            onRegistered(attemptRegistration(deadline()));
         }
     }
 
-    private Registration attempt(Duration atMost) {
+    private Registration attemptRegistration(Duration timeout) {
         RegisterNodeRequest request = registrationRequest();
         try {
-            RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, atMost);
+            RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
             inDoubt = false;
             return Registration.of(request.getIncarnation(), reply);
         } catch (GatewayException e) {
-            if (inDoubt && e.is(Status.Code.FAILED_PRECONDITION)) {
-                return afterDoubt(e, atMost);
+            if (inDoubt && e.hasCode(Status.Code.FAILED_PRECONDITION)) {
+                return resolveInDoubt(e, timeout);
             }
             inDoubt |= e.isTransient();
             throw e;
@@ -243,171 +270,195 @@ final class SessionLoop {
     }
 
     /**
-     * Handles an earlier attempt that did arrive and whose session has ended since. If it was replaced, the successor
-     * is not displaced.
+     * Handles the gateway's refusal of a retried registration. The refusal means that an earlier attempt succeeded but
+     * its response was lost, and that the resulting session (incarnation) has since ended.
+     *
+     * <p>This method sends a heartbeat to find out why that session ended. If the node was replaced or removed, the
+     * loop stops, because registering again would evict the newer process or undo the removal. If the session ended for
+     * any other reason, the node registers with a new incarnation.
      */
-    private Registration afterDoubt(GatewayException refusal, Duration atMost) {
-        HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeat(), deadline());
+    private Registration resolveInDoubt(GatewayException refusal, Duration timeout) {
+        HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
         inDoubt = false;
-        SessionEnd why = reply.getEnded();
-        if (why == SessionEnd.REPLACED || why == SessionEnd.REMOVED) {
-            over(reply);
+        SessionEnd cause = reply.getEnded();
+        if (cause == SessionEnd.REPLACED || cause == SessionEnd.REMOVED) {
+            handleNotFound(reply);
             throw refusal;
         }
         if (isMembershipVoid(reply)) {
             memberOfEpoch = 0;
         }
         incarnation = freshIncarnation();
-        return attempt(atMost);
+        return attemptRegistration(timeout);
     }
 
     private RegisterNodeRequest registrationRequest() {
-        NodeDescription described = description;
+        NodeDescription details = description;
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(nodeId)
-                .setIpAddress(described.host())
-                .setPort(described.port())
-                .addAllCapabilities(described.capabilities())
-                .putAllMetadata(described.metadata())
+                .setIpAddress(details.host())
+                .setPort(details.port())
+                .addAllCapabilities(details.capabilities())
+                .putAllMetadata(details.metadata())
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
                 .build();
     }
 
     /**
-     * Replaces the node's details, in the session that runs; any thread. After an outage the next registration has them,
-     * after a refusal the old ones.
+     * Replaces the node's address, capabilities and metadata within the current session. If the call fails transiently,
+     * the next registration sends the new values. If the call is refused permanently, the old values are kept. May be
+     * called from any thread.
      */
     Registration update(NodeDescription changed) {
-        turn.lock();
+        callLock.lock();
         try {
-            if (state.isOver()) {
-                throw new IllegalStateException("the session of node " + nodeId + " is over: " + state);
+            if (state.isTerminal()) {
+                throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
             }
             NodeDescription before = description;
             description = changed;
             try {
-                return updated();
+                return sendUpdate();
             } catch (GatewayException e) {
                 description = e.isTransient() ? changed : before;
                 throw e;
             }
         } finally {
-            turn.unlock();
+            callLock.unlock();
         }
     }
 
-    private Registration updated() {
+    private Registration sendUpdate() {
         RegisterNodeRequest request = registrationRequest();
         Registration updated = Registration.of(
                 request.getIncarnation(), calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request));
-        if (isOfEndedEpoch(updated.at())) {
-            next(Duration.ZERO); // the next heartbeat finds that the session's epoch has ended
+        if (hasEpochEnded(updated.revision())) {
+            scheduleStep(Duration.ZERO); // Send a heartbeat now. Its response triggers a registration in the new epoch.
         } else {
             registration = updated;
         }
         return updated;
     }
 
-    private HeartbeatRequest heartbeat() {
+    private HeartbeatRequest heartbeatRequest() {
         return HeartbeatRequest.newBuilder()
                 .setNodeId(nodeId)
                 .setIncarnation(incarnation)
                 .build();
     }
 
-    private void registered(Registration now) {
-        boolean isOfEndedEpoch = memberOfEpoch != 0 && isOfEndedEpoch(now.at());
-        registration = now;
-        if (isOfEndedEpoch) { // as a member of a cluster that was reset meanwhile: nobody would found the next one
-            anew(true);
+    private void onRegistered(Registration newRegistration) {
+        boolean epochEnded = memberOfEpoch != 0 && hasEpochEnded(newRegistration.revision());
+        registration = newRegistration;
+        if (epochEnded) {
+            // The node registered as a member of a cluster that has since been reset. Existing members are never chosen
+            // as the bootstrap node, so register again as a new node. If every node kept its old membership, none could
+            // bootstrap the next cluster.
+            registerAgain(true);
             return;
         }
-        if (!become(SessionState.REGISTERED)) {
+        if (!transitionTo(SessionState.REGISTERED)) {
             return;
         }
-        answered();
-        news.registered(now);
-        next(jittered(interval()));
+        recordResponse();
+        notifier.registered(newRegistration);
+        scheduleStep(jittered(interval()));
     }
 
-    private void end(SessionState how) {
-        if (become(how)) {
-            time.close();
+    private void end(SessionState finalState) {
+        if (transitionTo(finalState)) {
+            scheduler.close();
             heartbeats.close();
-            news.over(how);
+            notifier.sessionEnded(finalState);
         }
     }
 
-    private void answered() {
+    private void recordResponse() {
         backoff.reset();
-        news.answered();
+        notifier.recordResponse();
     }
 
-    private synchronized boolean become(SessionState next) {
-        if (state.isOver()) {
+    private synchronized boolean transitionTo(SessionState next) {
+        if (state.isTerminal()) {
             return false;
         }
         state = next;
         return true;
     }
 
-    /** Ends the steps. @return whether to notify the gateway; false if the session was already over */
+    /**
+     * Stops the loop. Returns true if the session was still active, in which case the caller must deregister the node,
+     * or false if the session had already ended.
+     */
     boolean close() {
-        boolean wasOpen = become(SessionState.CLOSED);
-        time.close();
+        boolean wasOpen = transitionTo(SessionState.CLOSED);
+        scheduler.close();
         return wasOpen;
     }
 
-    /** Removes the node, then closes its stream: the other order would look like a failure. */
-    void leave(Duration atMost) {
+    /**
+     * Deregisters the node and then closes the heartbeat stream. If the stream were closed first, the gateway would
+     * suspect that the node had failed.
+     */
+    void leave(Duration timeout) {
         RemoveNodeRequest request = RemoveNodeRequest.newBuilder()
                 .setNodeId(nodeId)
                 .setIncarnation(incarnation)
                 .build();
         try {
-            calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, atMost);
+            calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, timeout);
         } finally {
             heartbeats.close();
         }
     }
 
-    void memberOf(long epoch) {
+    void setMemberOfEpoch(long epoch) {
         memberOfEpoch = epoch;
     }
 
     SessionState state() {
-        SessionState now = state;
-        return now == SessionState.REGISTERED && disconnectedSince().isPresent() ? SessionState.DISCONNECTED : now;
+        SessionState current = state;
+        return current == SessionState.REGISTERED && disconnectedSince().isPresent()
+                ? SessionState.DISCONNECTED
+                : current;
     }
 
-    /** Returns since when the gateway does not answer; empty: it does, as far as is known. */
+    /** Returns the time at which the current outage began, or empty if no outage has been detected. */
     Optional<Instant> disconnectedSince() {
-        return news.troubledSince();
+        return notifier.outageStart();
     }
 
     long incarnation() {
         return incarnation;
     }
 
-    /** Returns the latest registration, also while registering again. */
+    /**
+     * Returns the most recent successful registration. During re-registration, this is still the previous registration.
+     */
     Registration current() {
         return Objects.requireNonNull(registration, "not registered yet");
     }
 
     private Duration interval() {
-        Registration known = registration;
-        Duration asked = known == null ? LONGEST_PAUSE_OF_JOIN : known.heartbeatInterval();
-        return asked.compareTo(SHORTEST_INTERVAL) > 0 ? asked : SHORTEST_INTERVAL;
+        Registration latest = registration;
+        Duration requested = latest == null ? MAX_JOIN_BACKOFF : latest.heartbeatInterval();
+        return requested.compareTo(MIN_INTERVAL) > 0 ? requested : MIN_INTERVAL;
     }
 
-    /** Returns the deadline of a heartbeat: one that takes longer than the interval is better retried. */
+    /**
+     * Returns the timeout for a heartbeat or re-registration: one heartbeat interval, but at least one second. After a
+     * whole interval without a response, retrying is better than waiting longer.
+     */
     private Duration deadline() {
         Duration interval = interval();
-        return interval.compareTo(SHORTEST_DEADLINE) > 0 ? interval : SHORTEST_DEADLINE;
+        return interval.compareTo(MIN_DEADLINE) > 0 ? interval : MIN_DEADLINE;
     }
 
-    /** Varies the interval by up to a tenth, so that nodes that started together drift apart. */
+    /**
+     * Randomly varies the interval by up to 10%, so that nodes that started together do not keep sending heartbeats at
+     * the same moment.
+     */
     private Duration jittered(Duration interval) {
         return Duration.ofNanos(Math.round(interval.toNanos() * (0.9 + random.nextDouble() / 5)));
     }

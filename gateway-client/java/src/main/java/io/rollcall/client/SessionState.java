@@ -2,24 +2,24 @@ package io.rollcall.client;
 
 /** The state of a session. */
 public enum SessionState {
-    /** Registered, according to the gateway's last answer. */
+    /** The node is registered, according to the gateway's latest response. */
     REGISTERED,
     /**
-     * Registered when the gateway last answered, but it does not answer now, or refuses; {@link
-     * NodeSession#disconnectedSince} says since when. The session keeps trying.
+     * The node was registered when the gateway last responded, but the gateway is now unreachable or refusing calls.
+     * The session keeps retrying. {@link NodeSession#disconnectedSince} returns the time at which the outage began.
      */
     DISCONNECTED,
-    /** The registration is over; the session registers again by itself. */
+    /** The registration is no longer valid, and the session is registering again automatically. */
     REJOINING,
-    /** Replaced by a later registration of the same node: over for good. */
+    /** A later registration of the same node replaced this session. This state is terminal. */
     REPLACED,
-    /** The node was removed: over for good. */
+    /** The node was removed from the namespace. This state is terminal. */
     REMOVED,
-    /** Closed by its owner. */
+    /** The application closed the session. This state is terminal. */
     CLOSED;
 
-    /** Returns whether the session is over for good. */
-    public boolean isOver() {
+    /** Returns whether the session has ended permanently. */
+    public boolean isTerminal() {
         return this == REPLACED || this == REMOVED || this == CLOSED;
     }
 }

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads of all sessions and watches of this JVM: one that waits for the next step of any, and as many as have a call
- * open at the moment. All are daemons and end when nothing needs them for a second, so that no owner must end them.
+ * The threads that all sessions and watches in the JVM share: one timer thread, and one worker for each call in
+ * progress. All are daemon threads that terminate after one idle second, so they never need to be shut down.
  */
 final class SharedThreads implements Executor {
     static final SharedThreads INSTANCE = new SharedThreads();
@@ -22,35 +22,36 @@ final class SharedThreads implements Executor {
     private final ThreadPoolExecutor workers;
 
     private SharedThreads() {
-        timer = new ScheduledThreadPoolExecutor(1, named("rollcall-timer"));
+        timer = new ScheduledThreadPoolExecutor(1, daemonThreadFactory("rollcall-timer"));
         timer.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
         timer.setRemoveOnCancelPolicy(true);
-        // Without a bound: a session whose gateway is silent must not keep another from its heartbeat.
+        // The pool is unbounded. In a bounded pool, sessions that are blocked on an unresponsive gateway could use up
+        // all threads and delay the heartbeats of other sessions.
         workers = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
                 IDLE_MILLIS,
                 TimeUnit.MILLISECONDS,
                 new SynchronousQueue<>(),
-                named("rollcall-worker"));
+                daemonThreadFactory("rollcall-worker"));
     }
 
-    private static ThreadFactory named(String name) {
-        AtomicInteger made = new AtomicInteger();
+    private static ThreadFactory daemonThreadFactory(String name) {
+        AtomicInteger count = new AtomicInteger();
         return work -> {
-            Thread thread = new Thread(work, name + "-" + made.incrementAndGet());
+            Thread thread = new Thread(work, name + "-" + count.incrementAndGet());
             thread.setDaemon(true);
             return thread;
         };
     }
 
-    /** Runs a short task later, on the thread that waits. */
-    Future<?> schedule(Runnable task, long nanos) {
-        return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    /** Runs a task on the timer thread after the given delay. The task must not block. */
+    Future<?> schedule(Runnable task, long delayNanos) {
+        return timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Runs a task that may block at once. */
+    /** Runs a task immediately on a worker thread. The task may block. */
     @Override
     public void execute(Runnable task) {
         workers.execute(task);

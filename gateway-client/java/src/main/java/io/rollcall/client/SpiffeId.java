@@ -13,30 +13,30 @@ import java.util.regex.Pattern;
  * The SPIFFE ID in a certificate: {@code spiffe://<trust-domain>/ns/<namespace>/node/<id>}, or {@code
  * …/operator/<name>}.
  *
- * @param nodeId empty for an operator
+ * @param nodeId the node id, or empty for an operator
  */
 record SpiffeId(String uri, String namespace, OptionalInt nodeId) {
 
-    private static final Pattern FORM = Pattern.compile(
+    private static final Pattern PATTERN = Pattern.compile(
             "spiffe://[A-Za-z0-9._-]+/ns/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/(node/([1-9][0-9]{0,9})|operator/[A-Za-z0-9._-]+)");
-    /** GeneralName's tag of a URI, RFC 5280 §4.2.1.6. */
+    /** The GeneralName tag for a URI (RFC 5280 §4.2.1.6). */
     private static final int URI_NAME = 6;
 
     static SpiffeId parse(String uri, Path file) {
-        Matcher form = FORM.matcher(uri);
-        if (!form.matches()) {
-            throw new CredentialsException(file + " names '" + uri
+        Matcher matcher = PATTERN.matcher(uri);
+        if (!matcher.matches()) {
+            throw new CredentialsException(file + " has an invalid SPIFFE ID '" + uri
                     + "' (expected: spiffe://<trust-domain>/ns/<namespace>/node/<id> or …/operator/<name>)");
         }
-        String id = form.group(3);
+        String id = matcher.group(3);
         if (id != null && Long.parseLong(id) > Integer.MAX_VALUE) {
-            throw new CredentialsException(file + " is of node " + id + " (expected: 1..2147483647)");
+            throw new CredentialsException(file + " has an invalid node id " + id + " (expected: 1 to 2147483647)");
         }
         return new SpiffeId(
-                uri, form.group(1), id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id)));
+                uri, matcher.group(1), id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id)));
     }
 
-    /** @param file where the certificate was read, for the error */
+    /** @param file the file that the certificate was read from, for error messages */
     static SpiffeId of(X509Certificate certificate, Path file) {
         Collection<List<?>> names;
         try {
@@ -52,7 +52,7 @@ record SpiffeId(String uri, String namespace, OptionalInt nodeId) {
                         .toList();
         if (uris.size() != 1) {
             throw new CredentialsException(
-                    file + " has " + uris.size() + " URI names (expected: exactly one, a SPIFFE ID)");
+                    file + " has " + uris.size() + " URI SANs (expected: exactly one, a SPIFFE ID)");
         }
         return parse(uris.get(0), file);
     }

@@ -4,15 +4,15 @@ import io.rollcall.v1.GetStatsResponse;
 import java.time.Duration;
 
 /**
- * Counts of the caller's namespace.
+ * Statistics for the client's namespace.
  *
- * @param total all entries, including failed nodes that are still listed
- * @param active entries whose lease has not expired
- * @param suspected active entries that have been silent for too long
- * @param leaderId the leader's id; 0: none
- * @param term the term on record; 0: none
- * @param bootstrapped whether a node was told to found the cluster of this epoch
- * @param uptime of the gateway
+ * @param total the number of nodes, including failed nodes that the gateway has not removed yet
+ * @param active the number of nodes whose lease has not expired
+ * @param suspected the number of active nodes that are suspected of having failed
+ * @param leaderId the leader's id, or 0 if there is none
+ * @param term the Raft term that the gateway has recorded, or 0 if there is none
+ * @param bootstrapped whether a node has been chosen to bootstrap the cluster in the current epoch
+ * @param uptime the gateway's uptime
  */
 public record Stats(
         int total,
@@ -23,7 +23,7 @@ public record Stats(
         long term,
         boolean bootstrapped,
         Duration uptime,
-        Revision at) {
+        Revision revision) {
 
     static Stats of(GetStatsResponse reply) {
         return new Stats(
@@ -34,7 +34,7 @@ public record Stats(
                 reply.getLeaderId(),
                 reply.getTerm(),
                 reply.getBootstrapInitiated(),
-                Wire.duration(reply.getUptime()),
+                WireTime.duration(reply.getUptime()),
                 Revision.of(reply));
     }
 }

@@ -26,12 +26,11 @@ record Target(HostPort address) {
         return address.port();
     }
 
-    /** Returns whether the target is a loopback address. */
     boolean isLoopback() {
         try {
             return InetAddress.getByName(host()).isLoopbackAddress();
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("target host: '" + host() + "' is not known here", e);
+            throw new IllegalArgumentException("target host: '" + host() + "' cannot be resolved", e);
         }
     }
 

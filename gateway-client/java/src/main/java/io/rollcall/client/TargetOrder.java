@@ -8,15 +8,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Each node's own order of a registry's addresses, by rendezvous hashing: nodes spread over them without a coordinator,
- * and the nodes of a lost one spread over all others. The Python client has the same order.
+ * Uses rendezvous hashing to compute the order in which a node tries the gateway addresses. This spreads nodes evenly
+ * across the addresses without a coordinator. If one address fails, the nodes that used it are spread across all
+ * remaining addresses. The Python client computes the same order.
  */
 final class TargetOrder {
     private TargetOrder() {}
 
-    /** @param who the node's SPIFFE ID */
-    static List<Target> order(List<Target> targets, String who) {
-        Comparator<Target> byHash = Comparator.comparing(target -> hash(who + " " + target), Arrays::compareUnsigned);
+    /** Sorts the targets for the node with the given SPIFFE ID. The node's most preferred target comes first. */
+    static List<Target> order(List<Target> targets, String spiffeId) {
+        Comparator<Target> byHash =
+                Comparator.comparing(target -> hash(spiffeId + " " + target), Arrays::compareUnsigned);
         return targets.stream().sorted(byHash.reversed()).toList();
     }
 
@@ -24,7 +26,7 @@ final class TargetOrder {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

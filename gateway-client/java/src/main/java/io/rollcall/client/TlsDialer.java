@@ -10,7 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.rollcall.pem.OwnChain;
+import io.rollcall.pem.CertificateChain;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -23,14 +23,19 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Dials with mutual TLS 1.3 or 1.2, using one consistent version of the certificate, key and CA files; the
- * token is read again while it is bound to that certificate. */
+/**
+ * Creates channels that use mutual TLS 1.3 or 1.2. The certificate, key and CA files are read once, when the dialer is
+ * created. The token file is reloaded whenever it changes, unless the new token is bound to a different certificate.
+ */
 final class TlsDialer implements Dialer {
 
-    /** While a call is open, so that a watch detects a dead gateway. The gateway permits one ping per 10 s. */
-    private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
+    /**
+     * The interval between HTTP/2 keepalive pings while a call is open. The pings let an idle watch detect a dead
+     * gateway. The gateway permits at most one ping every 10 s.
+     */
+    private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(30);
 
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final SpiffeId identity;
     private final Validity certificate;
@@ -38,7 +43,7 @@ final class TlsDialer implements Dialer {
     private final SslContext tls;
     private final BearerToken token;
     private final @Nullable String serverName;
-    private final Limits limits;
+    private final CallLimits limits;
     private final List<ClientInterceptor> interceptors;
 
     private TlsDialer(
@@ -48,7 +53,7 @@ final class TlsDialer implements Dialer {
             SslContext tls,
             BearerToken token,
             @Nullable String serverName,
-            Limits limits,
+            CallLimits limits,
             List<ClientInterceptor> interceptors) {
         this.identity = identity;
         this.certificate = certificate;
@@ -61,15 +66,21 @@ final class TlsDialer implements Dialer {
     }
 
     /**
-     * @throws CredentialsException if a file cannot be used, the key or the token is not the certificate's, or the
-     *     certificate is not valid today
+     * Reads the credential files and creates a dialer for them.
+     *
+     * @throws CredentialsException if a file cannot be used, the key or token does not match the certificate, or the
+     *     certificate is not currently valid
      */
     static TlsDialer read(
-            NodeCredentials files, @Nullable String serverName, Limits limits, List<ClientInterceptor> interceptors) {
+            NodeCredentials files,
+            @Nullable String serverName,
+            CallLimits limits,
+            List<ClientInterceptor> interceptors) {
         PrivateKey key = CredentialFile.privateKey(files.key());
-        // Checked before use: half-written files of a renewal would otherwise break working connections.
-        X509Certificate[] chain = OwnChain.of(CredentialFile.certificates(files.certificate()), key)
-                .orElseThrow(() -> new CredentialsException(files.key() + " is not the key of " + files.certificate()))
+        // Check that the private key matches the client certificate. During a renewal, one file may be replaced before
+        // the other, and using the mismatched pair would break a working connection.
+        X509Certificate[] chain = CertificateChain.of(CredentialFile.certificates(files.certificate()), key)
+                .orElseThrow(() -> new CredentialsException(files.key() + " does not match " + files.certificate()))
                 .path()
                 .toArray(X509Certificate[]::new);
         SpiffeId identity = SpiffeId.of(chain[0], files.certificate());
@@ -79,8 +90,10 @@ final class TlsDialer implements Dialer {
             SslContext tls = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
                     .protocols("TLSv1.3", "TLSv1.2")
                     .keyManager(key, chain)
-                    .keyStoreType("JKS") // PKCS12 would derive a key in 10,000 rounds, for one that stays in memory
-                    .trustManager(GatewayTrust.of(CredentialFile.certificates(files.authorities())))
+                    // Use JKS for Netty's in-memory key store. The default, PKCS12, would spend 10,000 key derivation
+                    // rounds on encrypting a key that never leaves memory.
+                    .keyStoreType("JKS")
+                    .trustManager(GatewayTrustManager.of(CredentialFile.certificates(files.caCertificates())))
                     .build();
             return new TlsDialer(identity, certificate, files, tls, token, serverName, limits, interceptors);
         } catch (SSLException e) {
@@ -94,12 +107,12 @@ final class TlsDialer implements Dialer {
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());
         Instant now = Instant.now();
-        if (now.isAfter(validity.end())) {
-            throw new CredentialsException(validity.ended());
+        if (now.isAfter(validity.expiresAt())) {
+            throw new CredentialsException(validity.expiredMessage());
         }
-        if (now.isBefore(validity.begin())) {
-            throw new CredentialsException(file + " begins at " + validity.begin()
-                    + " (expected: before now; is this machine's clock right?)");
+        if (now.isBefore(validity.notBefore())) {
+            throw new CredentialsException(
+                    file + " is not valid until " + validity.notBefore() + "; check this machine's clock");
         }
         return validity;
     }
@@ -112,9 +125,9 @@ final class TlsDialer implements Dialer {
     public ManagedChannel dial(Target target) {
         NettyChannelBuilder channel = NettyChannelBuilder.forAddress(target.host(), target.port())
                 .sslContext(tls)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectMillis())
-                .keepAliveTime(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectTimeoutMillis())
+                .keepAliveTime(KEEPALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMessageSize(limits.maxMessageBytes())
                 .intercept(interceptors)
                 .disableServiceConfigLookUp();

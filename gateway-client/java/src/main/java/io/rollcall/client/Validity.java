@@ -4,18 +4,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 
-/** How long a certificate or token is valid. */
-record Validity(Path file, Instant begin, Instant end) {
-    private static final Duration LONGEST_NOTICE = Duration.ofDays(1);
+/** The validity period of the certificate or token in a file. */
+record Validity(Path file, Instant notBefore, Instant expiresAt) {
+    private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(1);
 
-    /** Returns whether less than a tenth of its time is left, a day at most: whoever renews it should have done so. */
-    boolean isNearEnd(Instant now) {
-        Duration tenth = Duration.between(begin, end).dividedBy(10);
-        return now.isAfter(end.minus(tenth.compareTo(LONGEST_NOTICE) < 0 ? tenth : LONGEST_NOTICE));
+    /**
+     * Returns whether the credential is about to expire. The threshold is one day or a tenth of the credential's total
+     * lifetime, whichever is shorter.
+     */
+    boolean expiresSoon(Instant now) {
+        Duration tenth = Duration.between(notBefore, expiresAt).dividedBy(10);
+        return now.isAfter(expiresAt.minus(tenth.compareTo(MAX_WARNING_PERIOD) < 0 ? tenth : MAX_WARNING_PERIOD));
     }
 
-    /** Says what to mend; only of one that is over. */
-    String ended() {
-        return file + " ended at " + end + "; write a new one there";
+    /** Returns the error message for a credential that has expired. */
+    String expiredMessage() {
+        return file + " expired at " + expiresAt + "; replace it with a new one";
     }
 }

@@ -2,25 +2,25 @@ package io.rollcall.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener what is different between two views of a namespace. */
+/** Compares two views of a namespace, and notifies a listener of any changes to the nodes or the leader. */
 final class ViewDifference {
     private ViewDifference() {}
 
-    /** @param before null: there was none */
-    static void tell(@Nullable ClusterView before, ClusterView after, WatchListener listener) {
+    /** @param before the previous view, or null if {@code after} is the first view */
+    static void notifyListener(@Nullable ClusterView before, ClusterView after, WatchListener listener) {
         if (before != null) {
-            for (Node known : before.nodes().values()) {
-                if (isLive(known) && !isLive(after.nodes().get(known.id()))) {
-                    listener.nodeLeft(known);
+            for (Node previous : before.nodes().values()) {
+                if (isLive(previous) && !isLive(after.nodes().get(previous.id()))) {
+                    listener.nodeLeft(previous);
                 }
             }
         }
         for (Node node : after.nodes().values()) {
-            Node known = before == null ? null : before.nodes().get(node.id());
-            if (isLive(node) && !isLive(known)) {
+            Node previous = before == null ? null : before.nodes().get(node.id());
+            if (isLive(node) && !isLive(previous)) {
                 listener.nodeJoined(node);
             }
-            if (isSuspected(node) && !isSuspected(known)) {
+            if (isSuspected(node) && !isSuspected(previous)) {
                 listener.nodeSuspected(node);
             }
         }

@@ -3,44 +3,56 @@ package io.rollcall.client;
 import java.util.List;
 
 /**
- * Receives the events of a {@link ClusterWatch}, in order, on the watch's own thread. While a listener works, the
- * gateway waits; one that works for too long misses changes and gets a new snapshot. Exceptions are logged and the
- * watch continues.
+ * Receives the events of a {@link ClusterWatch}, in order, on the watch's thread. No further messages are read while a
+ * callback runs, so a listener that is too slow misses changes and receives a new snapshot instead. If a callback
+ * throws, the exception is logged and the watch continues.
  *
- * <p>{@link #taken} and {@link #changed} tell of each view. The events of nodes and of the leader come after them, and say
- * what is different from the view before, also where a snapshot stands between the two.
+ * <p>Each new view is first passed to {@link #snapshot} or {@link #changed}. The watch then compares the new view with
+ * the previous one, and reports the differences through {@link #nodeJoined}, {@link #nodeLeft}, {@link #nodeSuspected}
+ * and {@link #leaderChanged}. The differences are reported even if the new view came from a snapshot.
  */
 public interface WatchListener {
 
     /**
-     * Called with a new snapshot: at first, and when the gateway no longer had the changes in between. These changes
-     * are not reported one by one.
+     * Called with the initial snapshot of the namespace. This method is called again with a new snapshot whenever the
+     * watch cannot resume, for example because the gateway no longer retains the changes that the watch missed. The
+     * missed changes are not passed to {@link #changed}.
      */
-    default void taken(ClusterView view) {}
+    default void snapshot(ClusterView view) {}
 
     /**
      * Called when the cluster changed.
      *
-     * @param changes at least one, each one revision higher than the previous one, also across calls
+     * @param changes one or more changes. Their revisions are consecutive, both within the list and from one call to
+     *     the next.
      * @param view the current view
      */
     default void changed(List<ClusterChange> changes, ClusterView view) {}
 
-    /** Called for each live node of the first view, and later for each that registered after it was not there, or had failed. */
+    /**
+     * Called when a new node registers, or when a failed node registers again. When the watch starts, this method is
+     * also called once for each existing node that has not failed.
+     */
     default void nodeJoined(Node node) {}
 
     /** Called when a node has left, was removed or has failed. */
     default void nodeLeft(Node node) {}
 
-    /** Called when the gateway suspects a node, which may be this one: it is silent, or its stream broke. */
+    /**
+     * Called when the gateway suspects that a node has failed, because the node missed heartbeats or its heartbeat
+     * stream broke. The suspected node may be this client's own node.
+     */
     default void nodeSuspected(Node node) {}
 
-    /** Called when another node leads, nobody does any more, or the term is another; {@link ClusterView#leader} has both. */
+    /**
+     * Called when the leader changes or is lost, or when the term changes. {@link ClusterView#leader} returns the new
+     * leader and term.
+     */
     default void leaderChanged(ClusterView view) {}
 
-    /** Called once per outage, when the gateway does not answer or refuses; the watch keeps trying. */
-    default void outage(GatewayException why) {}
+    /** Called once per outage, when the gateway stops responding or refuses the watch. The watch keeps retrying. */
+    default void outage(GatewayException cause) {}
 
-    /** Called when the gateway answers again. */
+    /** Called when the gateway responds again after an outage. */
     default void recovered() {}
 }

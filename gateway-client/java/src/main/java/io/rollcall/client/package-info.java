@@ -1,18 +1,18 @@
 /**
- * The client library: how a node joins its cluster by a gateway, and stays.
+ * The Java client library, which registers a node with a Rollcall gateway and keeps it registered.
  *
- * <p><b>1. Connect.</b> A client is one caller: the node, or the operator, whom its certificate names. The files are read
- * again when they change, so a renewal needs no restart.
+ * <p><b>1. Connect.</b> A client acts as one identity: the node or operator that is named in the client's certificate.
+ * The credential files are reloaded when they change, so renewing a certificate or token does not require a restart.
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder()
- *         .targets(List.of("gateway-1.example:8090", "gateway-2.example:8090")) // addresses of one registry
+ *         .targets(List.of("gateway-1.example:8090", "gateway-2.example:8090")) // both serve the same registry
  *         .credentials(NodeCredentials.fromDirectory(Path.of("/etc/node/rollcall")))
  *         .build();
  * }</pre>
  *
- * <p><b>2. Register.</b> One node of the cluster is told to found it; the others join those it is given. The session sends
- * heartbeats and registers again by itself.
+ * <p><b>2. Register.</b> The gateway chooses one node to bootstrap the cluster. All other nodes join the members that
+ * the gateway returns. The session sends heartbeats and registers again automatically.
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
@@ -21,13 +21,13 @@
  *     session.reportLeader(session.nodeId(), OptionalLong.of(1)); // after your own election
  * } else {
  *     List<Node> peers = session.members(); // join these
- *     session.joined();
+ *     session.markJoined();
  * }
  * }</pre>
  *
- * <p><b>3. Listen.</b> A {@link io.rollcall.client.SessionListener} hears what becomes of the node's registration, a {@link
- * io.rollcall.client.WatchListener} what becomes of the cluster. When another process registers as this node, it has to
- * stop acting as it.
+ * <p><b>3. Listen.</b> A {@link io.rollcall.client.SessionListener} receives events about this node's registration, and
+ * a {@link io.rollcall.client.WatchListener} receives events about the cluster. If another process registers with the
+ * same node id, this process must stop acting as that node.
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
@@ -38,30 +38,31 @@
  * });
  * ClusterWatch watch = client.watch(new WatchListener() {
  *     public void nodeJoined(Node node) {
- *         System.out.println(node.host() + ":" + node.port() + " is a peer now");
+ *         System.out.println(node.host() + ":" + node.port() + " joined");
  *     }
  *
  *     public void nodeLeft(Node node) {
- *         System.out.println("node " + node.id() + " is none any more");
+ *         System.out.println("node " + node.id() + " left");
  *     }
  * });
  * }</pre>
  *
- * <p><b>4. Survive an outage.</b> Without a gateway the cluster goes on with what it knows: {@link
- * io.rollcall.client.ClusterWatch#view} keeps the last view, {@link io.rollcall.client.ClusterWatch#age} says how old it
- * is, and {@link io.rollcall.client.NodeSession#disconnectedSince} how long the gateway has been away. A {@link
- * io.rollcall.client.GatewayException} names what to mend.
+ * <p><b>4. Survive an outage.</b> While no gateway is reachable, the cluster keeps running with its last known state.
+ * {@link io.rollcall.client.ClusterWatch#view} returns that state, {@link io.rollcall.client.ClusterWatch#age} returns
+ * its age, and {@link io.rollcall.client.NodeSession#disconnectedSince} returns the time at which the outage began. The
+ * message of a {@link io.rollcall.client.GatewayException} explains what to fix.
  *
- * <p><b>5. Leave.</b> Closing the client removes the node. {@link io.rollcall.client.testing.FakeGateway} stands in for a
- * gateway in your tests.
+ * <p><b>5. Leave.</b> Closing the client deregisters the node. In your tests, use
+ * {@link io.rollcall.client.testing.FakeGateway} instead of a real gateway.
  *
- * <p>Inside, from the caller to the gateway:
+ * <p>The internal structure, in which each arrow points from a class to a class that it uses:
  *
  * <pre>
- *   GatewayClient ──► RetryingCalls ──► ChannelPool ──► ServerChannel (one address) ──► gateway
- *        │              │            └─ Dialer: TLS from PEM files, replaced when they change
- *        │              └─ BearerToken: the token file, read again when it changes
- *        └─ register ──► NodeSession ──► SessionLoop (step by step, on SharedThreads: beat, register again, end)
+ *   GatewayClient → NodeSession → SessionLoop   sends heartbeats and registers again, on SharedThreads
+ *   GatewayClient, SessionLoop → RetryingCalls  applies deadlines and retries at other addresses
+ *   RetryingCalls → ChannelPool                 selects the gateway address
+ *   ChannelPool → ServerChannel                 holds the connection to one address
+ *   ServerChannel → Dialer                      sets up TLS from the PEM files, and supplies the BearerToken
  * </pre>
  */
 @NullMarked

@@ -9,7 +9,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** What the library asks of the programs that use it. */
+/** Checks that the client's packages have no cycles, and that the client depends only on permitted libraries. */
 @AnalyzeClasses(packages = "io.rollcall.client", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
@@ -17,16 +17,16 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule needsGrpcAndSlf4jAlone = classes()
+    static final ArchRule client_dependsOnlyOnGrpcAndSlf4j = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
                     "javax..",
                     "io.grpc..",
-                    "io.netty..", // comes with grpc-netty
+                    "io.netty..", // a dependency of grpc-netty
                     "com.google.protobuf..",
-                    "com.google.gson..", // comes with grpc-core
+                    "com.google.gson..", // a dependency of grpc-core
                     "com.google.rpc..",
                     "org.slf4j..",
                     "org.jspecify..",
@@ -36,7 +36,7 @@ class ArchitectureTest {
                     "io.rollcall.client..");
 
     @ArchTest
-    static final ArchRule theFake_isForTests = noClasses()
+    static final ArchRule client_doesNotDependOnTheFakeGateway = noClasses()
             .that()
             .resideInAPackage("io.rollcall.client")
             .should()

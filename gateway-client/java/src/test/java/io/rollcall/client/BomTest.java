@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The BOM for programs that use the client pins what the client is tested with. */
+/** Checks that the client's BOM pins the same dependency versions that the client is built and tested with. */
 class BomTest {
     private static final Pattern VERSION = Pattern.compile("<([a-z.]+\\.version)>([^<$]+)</");
-    private static final Pattern OWN = Pattern.compile("<version>([^<$]+)</version>");
+    private static final Pattern PROJECT_VERSION = Pattern.compile("<version>([^<$]+)</version>");
 
     @Test
     void theBom_pinsTheVersionsOfTheBuild() throws IOException {
@@ -24,8 +24,8 @@ class BomTest {
     }
 
     @Test
-    void theBom_isOfThisVersion() throws IOException {
-        assertThat(own(Path.of("../bom/pom.xml"))).isEqualTo(own(Path.of("../../pom.xml")));
+    void theBom_hasTheProjectVersion() throws IOException {
+        assertThat(projectVersion(Path.of("../bom/pom.xml"))).isEqualTo(projectVersion(Path.of("../../pom.xml")));
     }
 
     private static Map<String, String> versions(Path pom) throws IOException {
@@ -37,8 +37,8 @@ class BomTest {
         return versions;
     }
 
-    private static String own(Path pom) throws IOException {
-        Matcher version = OWN.matcher(Files.readString(pom));
+    private static String projectVersion(Path pom) throws IOException {
+        Matcher version = PROJECT_VERSION.matcher(Files.readString(pom));
         assertThat(version.find()).isTrue();
         return version.group(1);
     }

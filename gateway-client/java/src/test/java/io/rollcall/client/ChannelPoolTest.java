@@ -18,23 +18,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client goes back to its first address. */
+/** Tests that a client switches back to its primary gateway address after failing over to another address. */
 class ChannelPoolTest {
-    private static final Duration LONGEST = Duration.ofMinutes(6);
+    private static final Duration MAX_FAILBACK_DELAY = Duration.ofMinutes(6);
 
-    private final FakeGateway home = FakeGateway.start();
-    private final FakeGateway other = FakeGateway.start();
+    private final FakeGateway primary = FakeGateway.start();
+    private final FakeGateway secondary = FakeGateway.start();
     private final AtomicLong nanos = new AtomicLong();
-    private final Dialer dialer = new PlaintextDialer(Limits.DEFAULT, List.of(new WithoutDeadline()));
+    private final Dialer dialer = new PlaintextDialer(CallLimits.DEFAULT, List.of(new WithoutDeadline()));
     private final ChannelPool pool = new ChannelPool(
-            List.of(Target.parse(home.target()), Target.parse(other.target())),
+            List.of(Target.parse(primary.target()), Target.parse(secondary.target())),
             () -> dialer,
             List::of,
             new Random(1),
             nanos::get);
-    private final RetryingCalls calls = new RetryingCalls(pool, Limits.DEFAULT);
+    private final RetryingCalls calls = new RetryingCalls(pool, CallLimits.DEFAULT);
 
-    /** The pool's health check has a short deadline, which a busy machine could miss. */
+    /**
+     * Removes the deadline from every call. The pool probes the primary address with a two-second deadline, which could
+     * expire on a busy test machine.
+     */
     private static final class WithoutDeadline implements ClientInterceptor {
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -45,8 +48,8 @@ class ChannelPoolTest {
     @AfterEach
     void close() {
         pool.close();
-        home.close();
-        other.close();
+        primary.close();
+        secondary.close();
     }
 
     private void call() {
@@ -54,42 +57,44 @@ class ChannelPoolTest {
     }
 
     @Test
-    void afterFiveMinutes_itTriesItsFirstAddress_andGoesBackIfThatServes() {
+    void pool_afterFiveMinutes_failsBackToARecoveredPrimary() {
         ServerChannel first = pool.preferred();
-        home.fail();
+        primary.fail();
         call();
         ServerChannel second = pool.preferred();
         assertThat(second).isNotSameAs(first);
 
-        home.recover();
+        primary.recover();
         nanos.addAndGet(Duration.ofMinutes(3).toNanos());
         call();
-        assertThat(pool.preferred()).as("before five minutes are over").isSameAs(second);
+        assertThat(pool.preferred())
+                .as("the address before the failback delay has elapsed")
+                .isSameAs(second);
 
-        nanos.addAndGet(LONGEST.toNanos());
+        nanos.addAndGet(MAX_FAILBACK_DELAY.toNanos());
         call();
         await().until(() -> pool.preferred() == first);
         assertThat(second.isRetired())
-                .as("so that its streams go on at the first")
+                .as("the second channel is retired, so that its streams reopen on the primary")
                 .isTrue();
     }
 
     @Test
-    void aFirstAddressThatIsStillAway_isTriedAgainAfterAnotherFiveMinutes() {
+    void primary_thatIsStillDown_isProbedAgainAfterAnotherFiveMinutes() {
         pool.preferred();
-        home.fail();
+        primary.fail();
         call();
         ServerChannel second = pool.preferred();
-        nanos.addAndGet(LONGEST.toNanos());
-        int refused = home.refusals();
+        nanos.addAndGet(MAX_FAILBACK_DELAY.toNanos());
+        int refused = primary.refusalCount();
         call();
-        await().until(() -> home.refusals() > refused);
+        await().until(() -> primary.refusalCount() > refused);
         call();
         assertThat(pool.preferred()).isSameAs(second);
 
-        home.recover();
+        primary.recover();
         await().until(() -> {
-            nanos.addAndGet(LONGEST.toNanos());
+            nanos.addAndGet(MAX_FAILBACK_DELAY.toNanos());
             call();
             return pool.preferred() != second;
         });

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A watch against a fake gateway on a real socket, that never waits before it tries again. Its view is new a moment
- * before its listener hears of it.
+ * Tests a watch against a fake gateway on a real socket, with a scheduler that retries without delay. The watch updates
+ * its view first and notifies the listener afterward. A test must therefore poll for the listener's callback, even if
+ * the view has already changed.
  */
 class ClusterWatchTest {
 
@@ -26,8 +27,8 @@ class ClusterWatchTest {
     private final FakeGateway gateway = FakeGateway.start();
     private final GatewayClient client = gateway.client(7);
     private final GatewayClient other = gateway.client(8);
-    private final HurriedTime time = new HurriedTime();
-    private final HeardChanges heard = new HeardChanges();
+    private final ImmediateScheduler scheduler = new ImmediateScheduler();
+    private final RecordingWatchListener listener = new RecordingWatchListener();
 
     @AfterEach
     void close() {
@@ -38,23 +39,23 @@ class ClusterWatchTest {
     }
 
     private ClusterWatch watch() {
-        ClusterWatch watch = client.watch(heard, time, new Random(1));
+        ClusterWatch watch = client.watch(listener, scheduler, new Random(1));
         await().until(() -> watch.view().isPresent());
         return watch;
     }
 
     private static long revision(ClusterWatch watch) {
-        return watch.view().orElseThrow().at().number();
+        return watch.view().orElseThrow().revision().number();
     }
 
-    private void register(int times) {
+    private void registerAndLeave(int times) {
         for (int i = 0; i < times; i++) {
             other.register(NODE).close();
         }
     }
 
     @Test
-    void view_isASnapshotAtFirst_andThenKeepsCurrent() {
+    void view_startsWithASnapshot_andThenStaysCurrent() {
         NodeSession session = other.register(NODE);
         ClusterWatch watch = watch();
         ClusterView first = watch.view().orElseThrow();
@@ -71,194 +72,201 @@ class ClusterWatchTest {
         await().until(() -> revision(watch) == 4);
         assertThat(watch.view().orElseThrow().nodes()).isEmpty();
         assertThat(watch.view().orElseThrow().leader().nodeId()).isEmpty();
-        assertThat(first.nodes()).as("a view does not change").containsOnlyKeys(8);
-        await().untilAsserted(() -> assertThat(heard.revisions()).containsExactly(2L, 3L, 4L));
-        assertThat(heard.words.get(0)).isEqualTo("taken at 1");
+        assertThat(first.nodes()).as("an earlier view is immutable").containsOnlyKeys(8);
+        await().untilAsserted(() -> assertThat(listener.revisions()).containsExactly(2L, 3L, 4L));
+        assertThat(listener.callbacks.get(0)).isEqualTo("snapshot at 1");
     }
 
     @Test
-    void nodesAndLeaders_areTold_alsoAcrossASnapshot() {
-        NodeSession eight = other.register(NODE);
+    void nodeAndLeaderEvents_areReported_evenAcrossASnapshot() {
+        NodeSession session = other.register(NODE);
         ClusterWatch watch = watch();
-        await().untilAsserted(() -> assertThat(heard.events).containsExactly("8 joined"));
-        eight.reportLeader(8, OptionalLong.of(3));
-        await().untilAsserted(() -> assertThat(heard.events).containsExactly("8 joined", "8 leads 3"));
-        heard.events.clear();
+        await().untilAsserted(() -> assertThat(listener.events).containsExactly("8 joined"));
+        session.reportLeader(8, OptionalLong.of(3));
+        await().untilAsserted(() -> assertThat(listener.events).containsExactly("8 joined", "8 is leader in term 3"));
+        listener.events.clear();
 
         gateway.fail();
-        gateway.cutWatches();
-        await().until(() -> heard.words.contains("outage UNAVAILABLE"));
+        gateway.breakWatches();
+        await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
         gateway.recover();
-        gateway.forgetEverything();
+        gateway.loseState();
         client.register(NODE);
         await().until(() -> watch.view().orElseThrow().nodes().containsKey(7));
-        await().untilAsserted(() -> assertThat(heard.events).contains("8 left", "0 leads 0", "7 joined"));
+        await().untilAsserted(
+                        () -> assertThat(listener.events).contains("8 left", "0 is leader in term 0", "7 joined"));
     }
 
     @Test
-    void w1_aWatchThatIsCutOffAHundredTimes_appliesEveryChangeOnce() {
+    void w1_aWatchThatBreaksAHundredTimes_appliesEveryChangeOnce() {
         ClusterWatch watch = watch();
-        for (int cut = 0; cut < 100; cut++) {
-            gateway.cutWatches();
-            register(2);
+        for (int round = 0; round < 100; round++) {
+            gateway.breakWatches();
+            registerAndLeave(2);
         }
         await().until(() -> revision(watch) == 400);
-        await().untilAsserted(() -> assertThat(heard.revisions())
+        await().untilAsserted(() -> assertThat(listener.revisions())
                 .isEqualTo(LongStream.rangeClosed(1, 400).boxed().toList()));
-        assertThat(heard.words).filteredOn(word -> word.startsWith("taken")).hasSize(1);
-        assertThat(heard.threads).hasSize(1);
+        assertThat(listener.callbacks)
+                .filteredOn(entry -> entry.startsWith("snapshot"))
+                .hasSize(1);
+        assertThat(listener.threads).hasSize(1);
     }
 
     @Test
-    void w1_whatTheGatewayNoLongerHolds_isTakenAnew_andTheOldViewStaysReadableUntilThen() {
+    void w1_afterTheGatewayLosesItsState_theOldViewStaysReadableUntilANewSnapshot() {
         ClusterWatch watch = watch();
         gateway.fail();
-        gateway.cutWatches();
-        await().until(() -> heard.words.contains("outage UNAVAILABLE"));
+        gateway.breakWatches();
+        await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
         assertThat(revision(watch)).isZero();
         gateway.recover();
-        gateway.forgetEverything();
+        gateway.loseState();
         other.register(NODE);
         await().until(() -> watch.view().orElseThrow().nodes().containsKey(8));
-        assertThat(watch.view().orElseThrow().at().registryId()).isEqualTo("registry-2");
-        await().untilAsserted(() -> assertThat(heard.words).contains("recovered"));
+        assertThat(watch.view().orElseThrow().revision().registryId()).isEqualTo("registry-2");
+        await().untilAsserted(() -> assertThat(listener.callbacks).contains("recovered"));
     }
 
     @Test
-    void w1_aChangeThatTheGatewayLeavesOut_isNoticed_andTheViewTakenAnew() {
+    void w1_aSkippedChange_isDetected_andTriggersANewSnapshot() {
         ClusterWatch watch = watch();
         gateway.skipChange();
-        register(1);
-        await().until(() -> heard.words.contains("taken at 2"));
-        assertThat(heard.words).contains("outage DATA_LOSS");
-        register(1);
+        registerAndLeave(1);
+        await().until(() -> listener.callbacks.contains("snapshot at 2"));
+        assertThat(listener.callbacks).contains("outage DATA_LOSS");
+        registerAndLeave(1);
         await().until(() -> revision(watch) == 4);
-        await().untilAsserted(() -> assertThat(heard.revisions()).containsExactly(3L, 4L));
+        await().untilAsserted(() -> assertThat(listener.revisions()).containsExactly(3L, 4L));
     }
 
     @Test
-    void w1_aWatchWhoseChangesWereForgotten_isToldToResync() {
+    void w1_aWatchWhoseChangesWereCompacted_resyncs() {
         ClusterWatch watch = watch();
         gateway.fail();
-        gateway.cutWatches();
-        await().until(() -> heard.words.contains("outage UNAVAILABLE"));
+        gateway.breakWatches();
+        await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
         for (int change = 0; change < 3; change++) {
-            gateway.raiseEpoch();
+            gateway.incrementEpoch();
         }
-        gateway.forgetChanges();
+        gateway.compactHistory();
         gateway.recover();
         await().until(() -> revision(watch) == 3);
-        await().untilAsserted(() ->
-                assertThat(heard.words).containsExactly("taken at 0", "outage UNAVAILABLE", "recovered", "taken at 3"));
-        assertThat(heard.changes).isEmpty();
+        await().untilAsserted(() -> assertThat(listener.callbacks)
+                .containsExactly("snapshot at 0", "outage UNAVAILABLE", "recovered", "snapshot at 3"));
+        assertThat(listener.changes).isEmpty();
     }
 
-    /** The gateway's disk was put back, and the revision that the watch holds was given out again since. */
+    /**
+     * Verifies that a watch receives a new snapshot after the gateway's disk is rolled back to an earlier state. After
+     * the rollback, the gateway reuses revision numbers that the watch has already seen, and assigns them to different
+     * changes. The watch therefore must not resume from its last revision.
+     */
     @Test
-    void w1_aWatchThatHoldsALostRevision_isToldToResync() {
+    void w1_aWatchAtARolledBackRevision_resyncs() {
         ClusterWatch watch = watch();
-        gateway.raiseEpoch();
-        gateway.photograph();
-        gateway.raiseEpoch();
+        gateway.incrementEpoch();
+        gateway.saveSnapshot();
+        gateway.incrementEpoch();
         await().until(() -> revision(watch) == 2);
         gateway.fail();
-        gateway.putBack();
-        await().until(() -> heard.words.contains("outage UNAVAILABLE"));
+        gateway.restoreSnapshot();
+        await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
         for (int change = 0; change < 3; change++) {
-            gateway.raiseEpoch();
+            gateway.incrementEpoch();
         }
         gateway.recover();
         await().until(() -> revision(watch) == 4);
-        await().untilAsserted(() -> assertThat(heard.words).last().isEqualTo("taken at 4"));
-        assertThat(watch.view().orElseThrow().founding().epoch()).isEqualTo(5);
+        await().untilAsserted(() -> assertThat(listener.callbacks).last().isEqualTo("snapshot at 4"));
+        assertThat(watch.view().orElseThrow().bootstrap().epoch()).isEqualTo(5);
     }
 
     @Test
-    void watch_saysHowOldItsViewIs() {
+    void watch_reportsTheAgeOfItsView() {
         Duration hour = Duration.ofHours(1);
-        time.skip(hour);
+        scheduler.skip(hour);
         ClusterWatch watch = watch();
         assertThat(watch.age().orElseThrow()).isLessThan(hour);
         gateway.fail();
-        gateway.cutWatches();
-        await().until(() -> heard.words.contains("outage UNAVAILABLE"));
-        time.skip(hour);
+        gateway.breakWatches();
+        await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
+        scheduler.skip(hour);
         assertThat(watch.age().orElseThrow()).isGreaterThanOrEqualTo(hour);
         assertThat(watch.view()).isPresent();
         watch.close();
     }
 
-    /** B5: what a watch hears, the session hears. */
+    /** Verifies that a session registers again when a watch on the same client receives a higher epoch (B5). */
     @Test
-    void b5_aHigherEpochInAWatch_makesTheSessionRegisterAnew() {
+    void b5_aHigherEpochInAWatch_makesTheSessionRegisterAgain() {
         NodeSession session = client.register(NODE);
         watch();
-        gateway.raiseEpoch();
+        gateway.incrementEpoch();
         await().until(() -> session.epoch() == 2);
     }
 
     @Test
-    void watch_thatIsRefused_keepsTrying_moreAndMoreSeldom() {
+    void watch_thatIsRefused_retriesWithBackoff() {
         gateway.refuse(io.grpc.Status.Code.RESOURCE_EXHAUSTED, "TOO_MANY_WATCHERS");
-        ClusterWatch watch = client.watch(heard, time, new Random(1));
-        await().until(() -> time.delays.size() > 10);
+        ClusterWatch watch = client.watch(listener, scheduler, new Random(1));
+        await().until(() -> scheduler.delays.size() > 10);
         gateway.recover();
         await().until(() -> watch.view().isPresent());
-        await().untilAsserted(() ->
-                assertThat(heard.words).containsExactly("outage RESOURCE_EXHAUSTED", "taken at 0", "recovered"));
-        assertThat(time.delays.get(1)).isLessThanOrEqualTo(Duration.ofMillis(250));
-        assertThat(time.delays.get(10)).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(10));
+        await().untilAsserted(() -> assertThat(listener.callbacks)
+                .containsExactly("outage RESOURCE_EXHAUSTED", "snapshot at 0", "recovered"));
+        assertThat(scheduler.delays.get(1)).isLessThanOrEqualTo(Duration.ofMillis(250));
+        assertThat(scheduler.delays.get(10)).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(10));
     }
 
     @Test
     void listener_thatThrows_doesNotStopTheWatch() {
-        WatchListener clumsy = new WatchListener() {
+        WatchListener throwingListener = new WatchListener() {
             @Override
             public void changed(List<ClusterChange> changes, ClusterView view) {
-                throw new IllegalStateException("clumsy");
+                throw new IllegalStateException("listener failure");
             }
         };
-        ClusterWatch watch = client.watch(clumsy, time, new Random(1));
-        register(3);
+        ClusterWatch watch = client.watch(throwingListener, scheduler, new Random(1));
+        registerAndLeave(3);
         await().until(() -> watch.view().isPresent() && revision(watch) == 6);
     }
 
     @Test
-    void listener_mayCloseItsWatch_whoseThreadThenEnds() throws Exception {
+    void listener_mayCloseItsWatch_whoseThreadThenTerminates() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
         CountDownLatch watching = new CountDownLatch(1);
-        ClusterWatch[] own = new ClusterWatch[1];
+        ClusterWatch[] watchHolder = new ClusterWatch[1];
         Thread[] thread = new Thread[1];
-        own[0] = client.watch(new WatchListener() {
+        watchHolder[0] = client.watch(new WatchListener() {
             @Override
-            public void taken(ClusterView view) {
+            public void snapshot(ClusterView view) {
                 watching.countDown();
             }
 
             @Override
             public void changed(List<ClusterChange> changes, ClusterView view) {
                 thread[0] = Thread.currentThread();
-                own[0].close();
+                watchHolder[0].close();
                 closed.countDown();
             }
         });
         assertThat(watching.await(Eventually.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
-        register(1);
+        registerAndLeave(1);
         assertThat(closed.await(Eventually.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         await().until(() -> !thread[0].isAlive());
     }
 
     @Test
-    void watch_thatCloses_keepsItsView_andItsThreadEnds() {
-        ClusterWatch watch = client.watch(heard);
+    void watch_thatIsClosed_keepsItsView_andItsThreadTerminates() {
+        ClusterWatch watch = client.watch(listener);
         await().until(() -> watch.view().isPresent());
-        register(1);
+        registerAndLeave(1);
         await().until(() -> revision(watch) == 2);
         client.close();
         watch.close();
-        await().until(() -> heard.threads.stream().noneMatch(Thread::isAlive));
+        await().until(() -> listener.threads.stream().noneMatch(Thread::isAlive));
         assertThat(revision(watch)).isEqualTo(2);
     }
 }

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Certificates and tokens as files, over real TLS. */
+/** Tests that the client loads and reloads its certificate, key and token files. Uses real TLS connections. */
 class CredentialsTest {
 
     private static final String NODE_7 = "URI:spiffe://example.org/ns/alpha/node/7";
@@ -58,7 +58,10 @@ class CredentialsTest {
 
     private TestCa ca;
     private FakeGateway gateway;
-    /** What the server saw of each call. */
+    /**
+     * The authorization header of each call that the server received. For the same calls, {@code serials} records the
+     * client certificate's serial number, and {@code protocols} records the TLS version.
+     */
     private final List<String> tokens = new CopyOnWriteArrayList<>();
 
     private final List<BigInteger> serials = new CopyOnWriteArrayList<>();
@@ -70,7 +73,7 @@ class CredentialsTest {
         ca.issue("server-", "DNS:localhost");
         ca.issue("", NODE_7);
         Files.writeString(directory.resolve("token.jwt"), "first.token.x\n");
-        gateway = FakeGateway.on(tls("server-", builder -> {}));
+        gateway = FakeGateway.startWith(tls("server-", builder -> {}));
     }
 
     @AfterEach
@@ -80,7 +83,7 @@ class CredentialsTest {
         }
     }
 
-    private NettyServerBuilder tls(String prefix, Consumer<SslContextBuilder> more) throws Exception {
+    private NettyServerBuilder tls(String prefix, Consumer<SslContextBuilder> customizer) throws Exception {
         SslContextBuilder tls = GrpcSslContexts.configure(
                         SslContextBuilder.forServer(
                                 directory.resolve(prefix + "cert.pem").toFile(),
@@ -88,24 +91,26 @@ class CredentialsTest {
                         SslProvider.OPENSSL)
                 .clientAuth(ClientAuth.REQUIRE)
                 .trustManager(ca.certificate().toFile());
-        more.accept(tls);
+        customizer.accept(tls);
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .sslContext(tls.build())
-                .intercept(new Witness());
+                .intercept(new RecordingInterceptor());
     }
 
     private GatewayClientBuilder builder() {
         return GatewayClient.builder().target(gateway.target()).credentials(NodeCredentials.fromDirectory(directory));
     }
 
-    /** As a renewal does it: written elsewhere, then renamed into place. */
+    /**
+     * Replaces a credential file atomically, as a certificate renewal would: writes a temporary file and renames it.
+     */
     private void replace(String file, String content) throws Exception {
-        Path fresh = Files.writeString(directory.resolve("fresh"), content);
-        Files.move(fresh, directory.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+        Path temporary = Files.writeString(directory.resolve("fresh"), content);
+        Files.move(temporary, directory.resolve(file), StandardCopyOption.REPLACE_EXISTING);
     }
 
     @Test
-    void client_isWhoItsCertificateSays_andBringsItsToken() {
+    void client_usesTheIdentityInItsCertificate_andSendsItsToken() {
         try (GatewayClient client = builder().build()) {
             client.stats();
 
@@ -117,7 +122,7 @@ class CredentialsTest {
     }
 
     @Test
-    void healthCheck_bringsNoToken() {
+    void healthCheck_sendsNoToken() {
         try (GatewayClient client = builder().build()) {
             client.health();
 
@@ -126,9 +131,9 @@ class CredentialsTest {
     }
 
     @Test
-    void client_whereTheGatewaySpeaksTls12Alone_speaksItToo() throws Exception {
+    void client_usesTls12_ifTheGatewaySupportsOnlyTls12() throws Exception {
         gateway.close();
-        gateway = FakeGateway.on(tls("server-", builder -> builder.protocols("TLSv1.2")));
+        gateway = FakeGateway.startWith(tls("server-", builder -> builder.protocols("TLSv1.2")));
         try (GatewayClient client = builder().build()) {
             client.stats();
 
@@ -147,54 +152,59 @@ class CredentialsTest {
         }
     }
 
-    private static String tokenOf(Instant begin, Instant end) {
-        String claims = "{\"iat\":" + begin.getEpochSecond() + ",\"exp\":" + end.getEpochSecond() + "}";
+    private static String tokenOf(Instant issuedAt, Instant expiresAt) {
+        String claims = "{\"iat\":" + issuedAt.getEpochSecond() + ",\"exp\":" + expiresAt.getEpochSecond() + "}";
         return "e30."
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(claims.getBytes(StandardCharsets.UTF_8))
                 + ".x";
     }
 
     @Test
-    void token_thatHasEnded_isNamed_andNotSent() throws Exception {
+    void token_thatHasExpired_isReported_andNotSent() throws Exception {
         Instant now = Instant.now();
         try (GatewayClient client = builder().build()) {
             replace("token.jwt", tokenOf(now.minusSeconds(600), now.minusSeconds(10)));
             client.stats();
             replace("token.jwt", tokenOf(now.minusSeconds(600), now.minusSeconds(60)));
             assertThatThrownBy(client::stats)
-                    .isInstanceOfSatisfying(GatewayException.class, ended -> assertThat(ended.isTransient())
+                    .isInstanceOfSatisfying(GatewayException.class, expired -> assertThat(expired.isTransient())
                             .isFalse())
                     .hasMessageContainingAll(
-                            gateway.target(), directory.resolve("token.jwt") + " ended at ", "write a new one there");
-            assertThat(tokens).as("the one within the clocks' difference").hasSize(1);
+                            gateway.target(),
+                            directory.resolve("token.jwt") + " expired at ",
+                            "replace it with a new one");
+            assertThat(tokens)
+                    .as("only the token that expired within the allowed clock skew is sent")
+                    .hasSize(1);
         }
     }
 
     @Test
-    void session_whoseTokenNobodyRenews_saysSoOnce() throws Exception {
+    void session_whoseTokenExpiresSoon_warnsOncePerToken() throws Exception {
         Instant now = Instant.now();
-        HandTime time = new HandTime();
-        HeardEvents heard = new HeardEvents();
+        ManualScheduler scheduler = new ManualScheduler();
+        RecordingSessionListener listener = new RecordingSessionListener();
         replace("token.jwt", tokenOf(now.minusSeconds(60), now.plusSeconds(60)));
         try (GatewayClient client = builder().build()) {
-            client.register(NodeDescription.of("10.0.0.7", 5000), heard, Duration.ofSeconds(30), time, new Random(1));
-            time.pass();
-            assertThat(heard.words).doesNotContain("token.jwt ends soon");
+            client.register(
+                    NodeDescription.of("10.0.0.7", 5000), listener, Duration.ofSeconds(30), scheduler, new Random(1));
+            scheduler.runNext();
+            assertThat(listener.callbacks).doesNotContain("token.jwt expires soon");
             replace("token.jwt", tokenOf(now.minusSeconds(1000), now.plusSeconds(100)));
-            time.pass();
-            time.pass();
-            assertThat(heard.words).containsOnlyOnce("token.jwt ends soon");
+            scheduler.runNext();
+            scheduler.runNext();
+            assertThat(listener.callbacks).containsOnlyOnce("token.jwt expires soon");
             replace("token.jwt", tokenOf(now.minusSeconds(1000), now.plusSeconds(99)));
-            time.pass();
-            assertThat(heard.words)
-                    .filteredOn("token.jwt ends soon"::equals)
-                    .as("the next one, too")
+            scheduler.runNext();
+            assertThat(listener.callbacks)
+                    .filteredOn("token.jwt expires soon"::equals)
+                    .as("a replacement token that also expires soon gets its own warning")
                     .hasSize(2);
         }
     }
 
     @Test
-    void tokenFile_thatBecameBad_leavesTheOldTokenInForce() throws Exception {
+    void tokenFile_thatBecomesInvalid_leavesTheOldTokenActive() throws Exception {
         try (GatewayClient client = builder().build()) {
             client.stats();
             replace("token.jwt", "not a token");
@@ -220,32 +230,36 @@ class CredentialsTest {
         }
     }
 
-    /** A stream has no deadline: without this it would go on for ever under the old certificate. */
+    /**
+     * Verifies that the client reopens its heartbeat stream after a certificate renewal. A stream has no deadline, so a
+     * stream that was left open would keep using the old certificate forever.
+     */
     @Test
-    void certificate_thatChanged_endsTheStreamOfTheOldOne_andTheNextIsOfTheNew() {
-        HandTime time = new HandTime();
+    void certificateChange_reopensTheHeartbeatStreamWithTheNewCertificate() {
+        ManualScheduler scheduler = new ManualScheduler();
         try (GatewayClient client = builder().build()) {
             client.register(
                     NodeDescription.of("10.0.0.7", 5000),
-                    new HeardEvents(),
+                    new RecordingSessionListener(),
                     Duration.ofSeconds(30),
-                    time,
+                    scheduler,
                     new Random(1));
-            time.pass();
-            assertThat(gateway.openStreams()).isEqualTo(1);
+            scheduler.runNext();
+            assertThat(gateway.openStreamCount()).isEqualTo(1);
             ca.issue("", NODE_7);
             client.stats();
 
-            await().until(() -> gateway.openStreams() == 0 && time.delay().compareTo(Duration.ofMillis(250)) <= 0);
-            time.pass();
-            assertThat(gateway.openStreams()).isEqualTo(1);
-            assertThat(gateway.beats(7)).isEqualTo(2);
+            await().until(() ->
+                    gateway.openStreamCount() == 0 && scheduler.delay().compareTo(Duration.ofMillis(250)) <= 0);
+            scheduler.runNext();
+            assertThat(gateway.openStreamCount()).isEqualTo(1);
+            assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
             assertThat(serials.get(serials.size() - 1)).isNotEqualTo(serials.get(0));
         }
     }
 
     @Test
-    void certificate_thatChanged_endsTheWatchOfTheOldOne_whichGoesOnUnderTheNew() {
+    void certificateChange_resumesTheWatchWithTheNewCertificate() {
         try (GatewayClient client = builder().build();
                 ClusterWatch watch = client.watch(new WatchListener() {})) {
             await().until(() -> watch.view().isPresent());
@@ -253,52 +267,56 @@ class CredentialsTest {
             ca.issue("", NODE_7);
             client.stats();
 
-            // The watch, the call that noticed, and the watch again.
+            // Wait until the server has received three calls: the original watch, the stats() call, and the reopened
+            // watch. The stats() call is what makes the client load the new certificate.
             await().until(() -> serials.size() == 3);
             assertThat(List.copyOf(serials).subList(1, 3)).doesNotContain(old);
         }
     }
 
-    /** Planted bug: the stream is not held, so it stays under the old certificate. */
+    /**
+     * Verifies that a certificate renewal closes streams that were opened through {@code client.channel()}, so that
+     * they do not keep using the old certificate.
+     */
     @Test
-    void certificate_thatChanged_endsTheStreamsOfTheChannel_andTheNextIsOfTheNew() throws Exception {
+    void certificateChange_closesChannelStreams_andNewStreamsUseTheNewCertificate() throws Exception {
         try (GatewayClient client = builder().build()) {
-            BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+            BlockingQueue<Status> closeStatuses = new LinkedBlockingQueue<>();
             GatewayServiceGrpc.GatewayServiceStub stub = GatewayServiceGrpc.newStub(client.channel());
-            stub.watchNodes(WatchNodesRequest.getDefaultInstance(), ended(ends));
+            stub.watchNodes(WatchNodesRequest.getDefaultInstance(), recordingCloseStatus(closeStatuses));
             await().until(() -> serials.size() == 1);
             ca.issue("", NODE_7);
-            stub.watchNodes(WatchNodesRequest.getDefaultInstance(), ended(ends));
+            stub.watchNodes(WatchNodesRequest.getDefaultInstance(), recordingCloseStatus(closeStatuses));
 
-            Status end = ends.take();
+            Status end = closeStatuses.take();
             assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             assertThat(end.getDescription()).contains("open the stream again");
             await().until(() -> serials.size() == 2);
             assertThat(serials.get(1)).isNotEqualTo(serials.get(0));
             assertThat(tokens).hasSize(2).containsOnly("Bearer first.token.x");
-            assertThat(ends).as("the new one stays").isEmpty();
+            assertThat(closeStatuses).as("the new stream stays open").isEmpty();
         }
     }
 
-    private static StreamObserver<WatchNodesResponse> ended(Queue<Status> ends) {
+    private static StreamObserver<WatchNodesResponse> recordingCloseStatus(Queue<Status> closeStatuses) {
         return new StreamObserver<>() {
             @Override
             public void onNext(WatchNodesResponse message) {}
 
             @Override
             public void onError(Throwable end) {
-                ends.add(Status.fromThrowable(end));
+                closeStatuses.add(Status.fromThrowable(end));
             }
 
             @Override
             public void onCompleted() {
-                ends.add(Status.OK);
+                closeStatuses.add(Status.OK);
             }
         };
     }
 
     @Test
-    void certificate_whoseKeyIsNotThereYet_leavesTheOldInForce() throws Exception {
+    void certificate_whoseKeyIsNotWrittenYet_leavesTheOldCertificateActive() throws Exception {
         try (GatewayClient client = builder().build()) {
             client.stats();
             ca.issue("next-", NODE_7);
@@ -322,7 +340,10 @@ class CredentialsTest {
         return "e30." + base64.encodeToString(claims.getBytes(StandardCharsets.UTF_8)) + ".x";
     }
 
-    /** Three files cannot be replaced at once: a call between them goes out with the old ones, which are good still. */
+    /**
+     * The certificate, key and token files cannot all be replaced atomically. Verifies that calls keep using the old
+     * credentials until all three files have been replaced, in any order.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"cert key token", "token cert key", "key token cert"})
     void certificateKeyAndToken_replacedOneByOne_areUsedTogether(String order) throws Exception {
@@ -348,7 +369,7 @@ class CredentialsTest {
     }
 
     @Test
-    void token_ofAnotherCertificate_isNamed() throws Exception {
+    void token_boundToAnotherCertificate_isRejected() throws Exception {
         replace("token.jwt", tokenFor("server-cert.pem"));
         assertThatThrownBy(() -> builder().build())
                 .isInstanceOf(CredentialsException.class)
@@ -357,7 +378,7 @@ class CredentialsTest {
     }
 
     @Test
-    void certificate_ofSomebodyElse_leavesTheOldInForce() {
+    void certificate_withAnotherIdentity_leavesTheOldCertificateActive() {
         try (GatewayClient client = builder().build()) {
             client.stats();
             ca.issue("", "URI:spiffe://example.org/ns/alpha/node/8");
@@ -368,10 +389,10 @@ class CredentialsTest {
     }
 
     @Test
-    void gateway_ofAnotherName_isNotTrusted() throws Exception {
+    void gateway_withAMismatchedName_isNotTrusted() throws Exception {
         gateway.close();
         ca.issue("other-", "DNS:gateway.example");
-        gateway = FakeGateway.on(tls("other-", builder -> {}));
+        gateway = FakeGateway.startWith(tls("other-", builder -> {}));
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(client::stats)
                     .isInstanceOf(GatewayException.class)
@@ -384,10 +405,10 @@ class CredentialsTest {
     }
 
     @Test
-    void gateway_ofAnotherCa_isNotTrusted() {
-        TestCa stranger = new TestCa(directory, "stranger");
+    void gateway_signedByAnotherCa_isNotTrusted() {
+        TestCa unrelatedCa = new TestCa(directory, "unrelated");
         try (GatewayClient client = builder()
-                .credentials(NodeCredentials.fromDirectory(directory, stranger.certificate()))
+                .credentials(NodeCredentials.fromDirectory(directory, unrelatedCa.certificate()))
                 .build()) {
             assertThatThrownBy(client::stats).isInstanceOfSatisfying(GatewayException.class, refused -> {
                 assertThat(refused.code()).isEqualTo("UNAVAILABLE");
@@ -397,22 +418,22 @@ class CredentialsTest {
     }
 
     @Test
-    void authorities_thatChanged_areUsedByNewConnections() throws Exception {
-        TestCa stranger = new TestCa(directory, "stranger");
-        String right = Files.readString(ca.certificate());
+    void caCertificates_thatChanged_areUsedByNewConnections() throws Exception {
+        TestCa unrelatedCa = new TestCa(directory, "unrelated");
+        String correctCa = Files.readString(ca.certificate());
         Path trusted = directory.resolve("trusted.pem");
-        Files.copy(stranger.certificate(), trusted);
+        Files.copy(unrelatedCa.certificate(), trusted);
         try (GatewayClient client = builder()
                 .credentials(NodeCredentials.fromDirectory(directory, trusted))
                 .build()) {
             assertThatThrownBy(client::stats).isInstanceOf(GatewayException.class);
-            replace("trusted.pem", right);
+            replace("trusted.pem", correctCa);
             assertThat(client.stats().total()).isZero();
         }
     }
 
     @Test
-    void files_thatCannotBeUsed_areNamedWithWhatWasExpected() throws Exception {
+    void invalidFiles_produceErrorsThatNameTheFileAndTheProblem() throws Exception {
         Path cert = directory.resolve("cert.pem");
         Path key = directory.resolve("key.pem");
         Path token = directory.resolve("token.jwt");
@@ -421,51 +442,51 @@ class CredentialsTest {
         replace("token.jwt", "se cret");
         assertThatThrownBy(() -> builder().build())
                 .isInstanceOf(CredentialsException.class)
-                .hasMessage(token + " holds no token (expected: one line, a signed JWT)");
+                .hasMessage(token + " does not contain a token (expected: one line, a signed JWT)");
         replace("token.jwt", "a.b.c");
 
         replace("key.pem", "nothing");
-        assertThatThrownBy(() -> builder().build()).hasMessageStartingWith(key + " holds no private key");
+        assertThatThrownBy(() -> builder().build()).hasMessageStartingWith(key + " contains no private key");
         Files.delete(key);
         assertThatThrownBy(() -> builder().build()).hasMessage("cannot read " + key + ": NoSuchFileException");
         replace("key.pem", Files.readString(directory.resolve("server-key.pem")));
-        assertThatThrownBy(() -> builder().build()).hasMessage(key + " is not the key of " + cert);
+        assertThatThrownBy(() -> builder().build()).hasMessage(key + " does not match " + cert);
         replace("key.pem", goodKey);
 
         replace("cert.pem", "nothing");
-        assertThatThrownBy(() -> builder().build()).hasMessageStartingWith(cert + " holds no");
+        assertThatThrownBy(() -> builder().build()).hasMessageStartingWith(cert + " contains no");
         ca.issue("", "DNS:localhost");
         assertThatThrownBy(() -> builder().build())
-                .hasMessage(cert + " has 0 URI names (expected: exactly one, a SPIFFE ID)");
+                .hasMessage(cert + " has 0 URI SANs (expected: exactly one, a SPIFFE ID)");
         ca.issue("", "URI:spiffe://example.org/ns/alpha/node/07");
         assertThatThrownBy(() -> builder().build()).hasMessageContaining("node/07' (expected: spiffe://");
     }
 
     @Test
-    void operator_doesNotRegister() {
+    void operator_cannotRegister() {
         ca.issue("", "URI:spiffe://example.org/ns/alpha/operator/admin");
         try (GatewayClient client = builder().build()) {
             assertThat(client.stats().total()).isZero();
             assertThat(client.remove(9)).isFalse();
             assertThatThrownBy(() -> client.register(NodeDescription.of("10.0.0.1", 1)))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("operator/admin is no node");
+                    .hasMessageContaining("operator/admin is not a node");
         }
     }
 
     @Test
-    void directoryOfDevelopmentCredentials_findsTheGatewaysCaBesideIt() throws Exception {
+    void fromDirectory_fallsBackToTheDevelopmentGatewayCa() throws Exception {
         Path node = Files.createDirectories(directory.resolve("certs/alpha/node-1"));
         Path shared =
                 Files.createDirectories(directory.resolve("certs/gateway")).resolve("ca.pem");
         Files.writeString(shared, "");
 
-        assertThat(NodeCredentials.fromDirectory(node).authorities()).isEqualTo(shared.toAbsolutePath());
-        Path own = Files.writeString(node.resolve("ca.pem"), "");
-        assertThat(NodeCredentials.fromDirectory(node).authorities()).isEqualTo(own);
+        assertThat(NodeCredentials.fromDirectory(node).caCertificates()).isEqualTo(shared.toAbsolutePath());
+        Path local = Files.writeString(node.resolve("ca.pem"), "");
+        assertThat(NodeCredentials.fromDirectory(node).caCertificates()).isEqualTo(local);
     }
 
-    private final class Witness implements ServerInterceptor {
+    private final class RecordingInterceptor implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

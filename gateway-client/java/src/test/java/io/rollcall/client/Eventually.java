@@ -4,7 +4,10 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Awaitility with a timeout that only detects hangs. A busy machine can exceed its default of 10 s. */
+/**
+ * Provides Awaitility's {@code await()} with a long timeout that is meant only to detect hangs. Awaitility's default of
+ * 10 s is too short on a busy machine.
+ */
 final class Eventually {
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Addresses, deadlines and real time. */
+/** Tests deadlines, threading, argument validation, and failover between addresses. Uses the system clock. */
 class GatewayClientTest {
 
     private static final NodeDescription NODE = NodeDescription.of("10.0.0.7", 5000);
@@ -49,17 +49,21 @@ class GatewayClientTest {
                 .build();
     }
 
-    /** Returns the one that node 7 prefers less. */
-    private static FakeGateway secondOf(FakeGateway one, FakeGateway other) {
-        List<Target> targets = List.of(Target.parse(one.target()), Target.parse(other.target()));
-        return TargetOrder.order(targets, "spiffe://test/ns/test/node/7").get(1).equals(targets.get(0)) ? one : other;
+    /**
+     * Returns the gateway that is node 7's second choice. Each node derives its order of preference from its identity.
+     */
+    private static FakeGateway secondOf(FakeGateway gatewayA, FakeGateway gatewayB) {
+        List<Target> targets = List.of(Target.parse(gatewayA.target()), Target.parse(gatewayB.target()));
+        return TargetOrder.order(targets, "spiffe://test/ns/test/node/7").get(1).equals(targets.get(0))
+                ? gatewayA
+                : gatewayB;
     }
 
     @Test
     void client_whoseFirstAddressIsDown_usesTheNext() {
         String down;
-        try (FakeGateway gone = FakeGateway.start()) {
-            down = gone.target();
+        try (FakeGateway stopped = FakeGateway.start()) {
+            down = stopped.target();
         }
         try (FakeGateway up = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, down, up.target())) {
@@ -68,7 +72,10 @@ class GatewayClientTest {
         }
     }
 
-    /** As seen when a gateway with 700 connections was killed. */
+    /**
+     * Verifies that the client fails over if gRPC reports a broken connection as UNKNOWN instead of UNAVAILABLE. This
+     * was observed when a gateway with 700 connections was killed.
+     */
     @Test
     void client_whoseConnectionBreaksWhileACallIsWritten_usesTheNextAddress() {
         AtomicBoolean isBroken = new AtomicBoolean(true);
@@ -102,19 +109,19 @@ class GatewayClientTest {
     }
 
     @Test
-    void client_whoseAddressCannotServe_usesTheNext_andComesBackWhenThatOneFails() {
+    void client_failsOverToTheNextAddress_andReturnsWhenThatAddressFails() {
         try (FakeGateway one = FakeGateway.start();
                 FakeGateway other = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, one.target(), other.target());
-                GatewayClient witness = secondOf(one, other).client(8)) {
+                GatewayClient observerClient = secondOf(one, other).client(8)) {
             FakeGateway second = secondOf(one, other);
             FakeGateway first = second == one ? other : one;
-            witness.register(NODE);
+            observerClient.register(NODE);
             first.fail();
             assertThat(client.nodes().nodes()).hasSize(1);
             first.recover();
             assertThat(client.nodes().nodes())
-                    .as("it stays where it was answered")
+                    .as("the client stays on the address that responded")
                     .hasSize(1);
             second.fail();
             assertThat(client.nodes().nodes()).isEmpty();
@@ -122,9 +129,12 @@ class GatewayClientTest {
         }
     }
 
-    /** For stubs of services that the client does not know. */
+    /**
+     * Verifies that a failed call on {@code client.channel()} is not retried, but that the next call goes to the next
+     * address.
+     */
     @Test
-    void channel_whoseAddressCannotServe_saysWhich_andUsesTheNext() {
+    void channel_namesTheUnavailableAddress_andFailsOverForTheNextCall() {
         try (FakeGateway one = FakeGateway.start();
                 FakeGateway other = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, one.target(), other.target())) {
@@ -140,9 +150,12 @@ class GatewayClientTest {
         }
     }
 
-    /** Planted bug: the request names no session, and so none that the node has. */
+    /**
+     * Verifies that {@code remove} sends the node's current incarnation (session id). Without the incarnation, the
+     * gateway would not find the session to remove.
+     */
     @Test
-    void node_removesItself_withTheSessionThatItHas() {
+    void node_removesItself_usingItsCurrentIncarnation() {
         try (FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = gateway.client(7)) {
             client.register(NODE);
@@ -152,81 +165,91 @@ class GatewayClientTest {
     }
 
     @Test
-    void call_withoutAnAnswer_endsAtTheDeadline() {
+    void call_withoutAResponse_failsAtTheDeadline() {
         try (FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = clientOf(Duration.ofMillis(200), gateway.target())) {
             gateway.stall();
 
-            // On a busy machine, an attempt can fail with the even shorter connect timeout.
+            // Retry until the call fails with DEADLINE_EXCEEDED. On a busy machine, the connection attempt may time out
+            // first, which causes a different error.
             await().untilAsserted(() -> assertThatThrownBy(client::stats)
-                    .isInstanceOfSatisfying(GatewayException.class, late -> assertThat(late.code())
+                    .isInstanceOfSatisfying(GatewayException.class, timeout -> assertThat(timeout.code())
                             .isEqualTo("DEADLINE_EXCEEDED")));
         }
     }
 
-    /** It waited for a whole interval, so a gateway that stood still cost the node two heartbeats. */
+    /**
+     * Verifies that a streamed heartbeat times out after the client's call deadline, which is shorter than the
+     * heartbeat interval. If the client waited for the whole interval, one unanswered heartbeat would make the node
+     * miss the next heartbeat too.
+     */
     @Test
-    void heartbeat_onAStreamWithoutAnAnswer_endsAtTheDeadline() {
+    void streamedHeartbeat_withoutAResponse_failsAtTheDeadline() {
         List<GatewayException> lost = new CopyOnWriteArrayList<>();
         try (FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = clientOf(Duration.ofMillis(900), gateway.target())) {
             gateway.heartbeatInterval(Duration.ofSeconds(1));
             client.register(NODE, new SessionListener() {
                 @Override
-                public void heartbeatLost(GatewayException why) {
-                    lost.add(why);
+                public void heartbeatLost(GatewayException cause) {
+                    lost.add(cause);
                 }
             });
             gateway.stall();
 
             await().until(() -> !lost.isEmpty());
             gateway.recover();
-            assertThat(lost.get(0)).hasMessageContaining("no answer to a heartbeat within 900 ms");
+            assertThat(lost.get(0)).hasMessageContaining("no response to a heartbeat within 900 ms");
         }
     }
 
     @Test
-    void call_toASlowGateway_isAnswered_ifTheDeadlineIsLater() {
+    void call_toASlowGateway_succeedsWithinTheDeadline() {
         try (FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, gateway.target());
-                GatewayClient hasty = clientOf(Duration.ofMillis(100), gateway.target())) {
+                GatewayClient shortDeadlineClient = clientOf(Duration.ofMillis(100), gateway.target())) {
             gateway.delay(Duration.ofMillis(300));
             assertThat(client.stats().total()).isZero();
             gateway.delay(Duration.ofHours(1));
-            assertThatThrownBy(hasty::stats).isInstanceOf(GatewayException.class);
+            assertThatThrownBy(shortDeadlineClient::stats).isInstanceOf(GatewayException.class);
             gateway.recover();
             await().ignoreException(GatewayException.class)
-                    .until(() -> hasty.stats().total() == 0);
+                    .until(() -> shortDeadlineClient.stats().total() == 0);
         }
     }
 
     @Test
-    void session_whoseGatewayRestarts_isRegisteredWithItByItself() {
+    void session_whoseGatewayRestarts_registersAgainAutomatically() {
         FakeGateway gateway = FakeGateway.start();
         gateway.heartbeatInterval(Duration.ofMillis(50));
         try (GatewayClient client = gateway.client(7)) {
-            HeardEvents heard = new HeardEvents();
-            NodeSession session = client.register(NODE, heard);
-            await().until(() -> gateway.beats(7) > 2);
+            RecordingSessionListener listener = new RecordingSessionListener();
+            NodeSession session = client.register(NODE, listener);
+            await().until(() -> gateway.heartbeatCount(7) > 2);
 
             gateway.close();
-            // On a busy machine, a heartbeat that missed its deadline may have started the outage.
-            await().until(() -> heard.words.get(heard.words.size() - 1).startsWith("outage"));
-            String outage = heard.words.get(heard.words.size() - 1);
+            // Accept either status. Closing the gateway causes UNAVAILABLE, but on a busy machine a heartbeat may
+            // already have failed with DEADLINE_EXCEEDED.
+            await().until(() ->
+                    listener.callbacks.get(listener.callbacks.size() - 1).startsWith("outage"));
+            String outage = listener.callbacks.get(listener.callbacks.size() - 1);
             assertThat(outage).isIn("outage UNAVAILABLE", "outage DEADLINE_EXCEEDED");
 
             try (FakeGateway successor = FakeGateway.startAt(gateway.port())) {
-                await().until(() -> successor.holds(7));
-                // The gateway holds the node a moment before the node hears of it.
-                await().untilAsserted(
-                                () -> assertThat(heard.words).containsSubsequence(outage, "recovered", "registered"));
+                await().until(() -> successor.isRegistered(7));
+                // Poll, because the gateway records the registration slightly before the node's listener is notified.
+                await().untilAsserted(() ->
+                        assertThat(listener.callbacks).containsSubsequence(outage, "recovered", "registered"));
                 session.close();
-                assertThat(successor.holds(7)).isFalse();
+                assertThat(successor.isRegistered(7)).isFalse();
             }
         }
     }
 
-    /** With gRPC's own backoff, which grows to two minutes, these connection attempts would take half an hour. */
+    /**
+     * Verifies that each call during an outage triggers a new connection attempt. If gRPC's reconnect backoff applied,
+     * the 30 attempts would take about half an hour and the test would time out.
+     */
     @Test
     void calls_duringAnOutage_connectWithoutBackoff() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
@@ -252,12 +275,13 @@ class GatewayClientTest {
     }
 
     /**
-     * gRPC's own pause between attempts, a second and growing, must not add to the caller's. An attempt that was under
-     * way when the gateway came back may still be refused; without the pause lifted, all calls of a second would be.
+     * Verifies that calls succeed as soon as the gateway is back after an outage. The test tolerates a few failed
+     * calls, because a connection attempt may still be in progress when the gateway comes back. If gRPC's reconnect
+     * backoff applied, every call would fail for at least a second.
      */
     @Tag("long")
     @RepeatedTest(20)
-    void call_afterALongOutage_connectsAtOnce() throws Exception {
+    void call_afterALongOutage_connectsImmediately() throws Exception {
         FakeGateway gateway = FakeGateway.start();
         try (GatewayClient client = gateway.client(7)) {
             gateway.close();
@@ -266,18 +290,19 @@ class GatewayClientTest {
             }
             try (FakeGateway successor = FakeGateway.startAt(gateway.port())) {
                 int refused = 0;
-                while (!isAnswered(client)) {
+                while (!callSucceeds(client)) {
                     refused++;
                     assertThat(refused).isLessThan(10);
-                    // The thread that ends that attempt needs a core, too; ten of these are much less than the pause.
+                    // Give gRPC's threads time to finish the pending connection attempt. Ten such sleeps total 200 ms,
+                    // which is still well below gRPC's one-second backoff.
                     Thread.sleep(20);
                 }
-                assertThat(successor.holds(7)).isFalse();
+                assertThat(successor.isRegistered(7)).isFalse();
             }
         }
     }
 
-    private static boolean isAnswered(GatewayClient client) {
+    private static boolean callSucceeds(GatewayClient client) {
         try {
             return client.stats().total() == 0;
         } catch (GatewayException e) {
@@ -287,32 +312,33 @@ class GatewayClientTest {
     }
 
     @Test
-    void threadsOfAllSessions_areSharedDaemons_andEndWithTheLast() {
+    void sessionThreads_areSharedDaemons_andTerminateAfterTheLastSession() {
         try (FakeGateway gateway = FakeGateway.start()) {
             gateway.heartbeatInterval(Duration.ofMillis(500));
             List<GatewayClient> clients =
                     IntStream.rangeClosed(1, 50).mapToObj(gateway::client).toList();
             try {
                 clients.forEach(client -> client.register(NODE));
-                await().until(() -> IntStream.rangeClosed(1, 50).allMatch(node -> gateway.beats(node) > 2));
-                assertThat(ownThreads()).isNotEmpty().allMatch(Thread::isDaemon);
-                // After a stall, all sessions may have a call open at the same time, each on its own thread.
-                await().until(() -> ownThreads().size() < 50);
+                await().until(() -> IntStream.rangeClosed(1, 50).allMatch(node -> gateway.heartbeatCount(node) > 2));
+                assertThat(clientThreads()).isNotEmpty().allMatch(Thread::isDaemon);
+                // Poll until there are fewer threads than sessions. If the machine pauses, all 50 sessions may briefly
+                // have a call in progress, each on its own thread.
+                await().until(() -> clientThreads().size() < 50);
             } finally {
                 clients.forEach(GatewayClient::close);
             }
 
-            await().until(() -> ownThreads().isEmpty());
+            await().until(() -> clientThreads().isEmpty());
         }
     }
 
-    private static List<Thread> ownThreads() {
+    private static List<Thread> clientThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("rollcall-"))
                 .toList();
     }
 
-    /** Micrometer's own interceptor is all it takes. */
+    /** Verifies that Micrometer's standard gRPC interceptor can collect metrics for the client's calls. */
     @Test
     void calls_areCounted_byAnInterceptor() {
         SimpleMeterRegistry metrics = new SimpleMeterRegistry();
@@ -338,13 +364,13 @@ class GatewayClientTest {
         try (FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = gateway.client(7)) {
             gateway.heartbeatInterval(Duration.ofMillis(20));
-            CompletableFuture<NodeSession> own = new CompletableFuture<>();
+            CompletableFuture<NodeSession> sessionFuture = new CompletableFuture<>();
             AtomicBoolean interrupted = new AtomicBoolean();
             CountDownLatch closed = new CountDownLatch(1);
             NodeSession session = client.register(NODE, new SessionListener() {
                 @Override
-                public void outage(GatewayException why) {
-                    NodeSession registered = own.join();
+                public void outage(GatewayException cause) {
+                    NodeSession registered = sessionFuture.join();
                     gateway.recover();
                     registered.close();
                     interrupted.set(Thread.currentThread().isInterrupted());
@@ -352,18 +378,20 @@ class GatewayClientTest {
                 }
             });
             gateway.fail();
-            own.complete(session);
+            sessionFuture.complete(session);
 
             assertThat(closed.await(Eventually.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            assertThat(gateway.holds(7)).isFalse();
-            assertThat(interrupted).as("its thread goes on undisturbed").isFalse();
+            assertThat(gateway.isRegistered(7)).isFalse();
+            assertThat(interrupted)
+                    .as("the listener's thread is not interrupted")
+                    .isFalse();
             assertThat(session.state()).isEqualTo(SessionState.CLOSED);
         }
     }
 
     @Test
-    void builder_saysWhatIsMissingOrWrong() {
+    void builder_reportsMissingAndInvalidSettings() {
         assertThatThrownBy(() -> GatewayClient.builder().build()).hasMessageContaining("no target");
         assertThatThrownBy(
                         () -> GatewayClient.builder().target("localhost:8090").build())
@@ -375,13 +403,13 @@ class GatewayClientTest {
                         .target("192.0.2.1:8090")
                         .plaintextForTests(1)
                         .build())
-                .hasMessage("plaintext target: 192.0.2.1:8090 (expected: a loopback address)");
+                .hasMessage("cannot connect to 192.0.2.1:8090 without TLS: only loopback addresses are allowed");
         assertThatThrownBy(() -> GatewayClient.builder().deadline(Duration.ZERO))
-                .hasMessage("deadline: PT0S (expected: 100 ms..5 min)");
+                .hasMessage("deadline: PT0S (expected: 100 ms to 5 min)");
     }
 
     @Test
-    void target_isReadInAllItsForms() {
+    void target_isParsedInAllSupportedForms() {
         assertThat(Target.parse("[::1]:9000"))
                 .isEqualTo(new Target(new HostPort("::1", 9000)))
                 .hasToString("[::1]:9000");
@@ -390,7 +418,7 @@ class GatewayClientTest {
     }
 
     @Test
-    void aNodesAddress_isKeptWithoutBrackets_andRefusedWhereItIsNone() {
+    void nodeHost_isStoredWithoutBrackets_andRejectedIfInvalid() {
         assertThat(NodeDescription.of("[FD00:0::7]", 5000).host()).isEqualTo("fd00::7");
         assertThat(NodeDescription.of("node-7.example", 5000).host()).isEqualTo("node-7.example");
         assertThatThrownBy(() -> NodeDescription.of("", 5000))

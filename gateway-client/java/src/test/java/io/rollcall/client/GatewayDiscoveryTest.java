@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node class with discovery mixed in. */
+/** Tests a node class that implements the {@link GatewayDiscovery} mixin. */
 class GatewayDiscoveryTest {
     private final FakeGateway gateway = FakeGateway.start();
     private final GatewayClient client = gateway.client(7);
@@ -42,17 +42,17 @@ class GatewayDiscoveryTest {
         assertThat(node.clusterLeader()).map(Node::id).contains(7);
         assertThatThrownBy(() -> node.joinCluster(NodeDescription.of("10.0.0.7", 5000)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("node 7 has joined already");
+                .hasMessage("node 7 has already joined the cluster");
         node.leaveCluster();
-        assertThat(gateway.holds(7)).isFalse();
+        assertThat(gateway.isRegistered(7)).isFalse();
         assertThat(node.isBootstrapNode()).isFalse();
         node.leaveCluster();
         node.joinCluster(NodeDescription.of("10.0.0.7", 5000));
-        assertThat(gateway.holds(7)).isTrue();
+        assertThat(gateway.isRegistered(7)).isTrue();
     }
 
     @Test
-    void aNodeThatHasNotJoined_isNoFounder_andReportsNobody() {
+    void aNodeThatHasNotJoined_isNotTheBootstrapNode_andCannotReportALeader() {
         assertThat(node.isBootstrapNode()).isFalse();
         assertThatThrownBy(() -> node.reportLeader(7, OptionalLong.empty())).isInstanceOf(IllegalStateException.class);
         node.leaveCluster();

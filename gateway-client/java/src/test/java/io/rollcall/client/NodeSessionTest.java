@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A session against a fake gateway on a real socket, by hand-made time. */
+/** Tests a session against a fake gateway on a real socket, with a manually advanced clock. */
 class NodeSessionTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -25,8 +25,8 @@ class NodeSessionTest {
 
     private final FakeGateway gateway = FakeGateway.start();
     private final GatewayClient client = gateway.client(7);
-    private final HandTime time = new HandTime();
-    private final HeardEvents heard = new HeardEvents();
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final RecordingSessionListener listener = new RecordingSessionListener();
 
     NodeSessionTest() {
         gateway.heartbeatInterval(INTERVAL);
@@ -44,11 +44,11 @@ class NodeSessionTest {
     }
 
     private NodeSession register(NodeDescription description) {
-        return client.register(description, heard, Duration.ofSeconds(30), time, new Random(1));
+        return client.register(description, listener, Duration.ofSeconds(30), scheduler, new Random(1));
     }
 
     @Test
-    void session_thatRegisters_isListedAsItDescribedItself() {
+    void session_thatRegisters_isListedWithItsDescription() {
         NodeSession session = register();
 
         assertThat(session.nodeId()).isEqualTo(7);
@@ -67,16 +67,19 @@ class NodeSessionTest {
     }
 
     @Test
-    void session_beats_withinATenthOfTheIntervalThatTheGatewayGave() {
+    void session_sendsHeartbeats_withinTenPercentOfTheGatewaysInterval() {
         register();
-        for (int beat = 1; beat <= 20; beat++) {
-            assertThat(time.delay()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
-            time.pass();
-            assertThat(gateway.beats(7)).isEqualTo(beat);
+        for (int heartbeat = 1; heartbeat <= 20; heartbeat++) {
+            assertThat(scheduler.delay()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
+            scheduler.runNext();
+            assertThat(gateway.heartbeatCount(7)).isEqualTo(heartbeat);
         }
     }
 
-    /** B1: a retry after a lost reply gets the same answer, so it must be the same registration. */
+    /**
+     * Verifies that a registration whose reply was lost is retried with the same session id (incarnation). The gateway
+     * recognizes the retry by that id, and repeats its decision on whether the node must bootstrap the cluster (B1).
+     */
     @Test
     void registration_whoseReplyWasLost_isRepeatedWithTheSameIncarnation() {
         gateway.loseReplies(2);
@@ -86,33 +89,33 @@ class NodeSessionTest {
         assertThat(gateway.incarnations(7)).hasSize(3);
         assertThat(gateway.incarnations(7).stream().distinct()).hasSize(1);
         assertThat(session.isBootstrap()).isTrue();
-        assertThat(time.sleeps()).hasSize(2);
+        assertThat(scheduler.sleeps()).hasSize(2);
     }
 
     @Test
-    void session_whoseLeaseExpired_registersAnewWithAFreshIncarnation() {
+    void session_whoseLeaseExpired_registersAgainWithANewIncarnation() {
         NodeSession session = register();
         gateway.expire(7);
 
-        time.pass();
+        scheduler.runNext();
 
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
         assertThat(session.registration().incarnation())
                 .isEqualTo(gateway.incarnations(7).get(1));
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(heard.words).containsExactly("registered", "registered");
-        time.pass();
-        assertThat(gateway.beats(7)).isEqualTo(1);
+        assertThat(listener.callbacks).containsExactly("registered", "registered");
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
     }
 
     @Test
-    void session_thatTheGatewayForgot_registersAnew() {
+    void session_whoseGatewayLostItsState_registersAgain() {
         register();
-        gateway.forgetEverything();
+        gateway.loseState();
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.holds(7)).isTrue();
+        assertThat(gateway.isRegistered(7)).isTrue();
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
     }
 
@@ -121,14 +124,14 @@ class NodeSessionTest {
         NodeSession session = register();
         gateway.replace(7);
 
-        time.pass();
+        scheduler.runNext();
 
         assertThat(session.state()).isEqualTo(SessionState.REPLACED);
-        assertThat(heard.words).containsExactly("registered", "replaced");
-        assertThat(time.isIdle()).isTrue();
+        assertThat(listener.callbacks).containsExactly("registered", "replaced");
+        assertThat(scheduler.isIdle()).isTrue();
         assertThat(gateway.incarnations(7)).hasSize(1);
         session.close();
-        assertThat(gateway.holds(7)).as("the successor stays").isTrue();
+        assertThat(gateway.isRegistered(7)).as("the successor stays registered").isTrue();
     }
 
     @Test
@@ -136,53 +139,56 @@ class NodeSessionTest {
         NodeSession session = register();
         gateway.remove(7);
 
-        time.pass();
+        scheduler.runNext();
 
         assertThat(session.state()).isEqualTo(SessionState.REMOVED);
-        assertThat(heard.words).containsExactly("registered", "removed");
-        assertThat(time.isIdle()).isTrue();
+        assertThat(listener.callbacks).containsExactly("registered", "removed");
+        assertThat(scheduler.isIdle()).isTrue();
         assertThat(gateway.incarnations(7)).hasSize(1);
     }
 
-    /** B5, by the session's own heartbeat. */
+    /** Verifies that a session registers again when a heartbeat response carries a higher epoch (B5). */
     @Test
-    void session_thatBeatsAndSeesAHigherEpoch_registersAnew() {
+    void session_thatSeesAHigherEpochInAHeartbeat_registersAgain() {
         NodeSession session = register();
-        gateway.raiseEpoch();
+        gateway.incrementEpoch();
 
-        time.pass();
+        scheduler.runNext();
 
         assertThat(session.epoch()).isEqualTo(2);
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
     }
 
-    /** B5, by any other reply: the session does not wait for its next beat. */
+    /**
+     * Verifies that a session registers again as soon as any other call on the same client returns a higher epoch (B5).
+     * The session must not wait for its next scheduled heartbeat.
+     */
     @Test
-    void session_whoseClientSeesAHigherEpoch_looksIntoItAtOnce() {
+    void session_whoseClientSeesAHigherEpoch_sendsAHeartbeatImmediately() {
         NodeSession session = register();
-        gateway.raiseEpoch();
+        gateway.incrementEpoch();
 
         client.nodes();
 
-        assertThat(time.delay()).isZero();
-        time.pass();
+        assertThat(scheduler.delay()).isZero();
+        scheduler.runNext();
         assertThat(session.epoch()).isEqualTo(2);
     }
 
     @Test
-    void session_thatCloses_leaves() {
+    void session_thatIsClosed_removesItsNode() {
         NodeSession session = register();
 
         session.close();
         session.close();
 
-        assertThat(gateway.holds(7)).isFalse();
+        assertThat(gateway.isRegistered(7)).isFalse();
         assertThat(session.state()).isEqualTo(SessionState.CLOSED);
-        assertThat(time.isIdle()).isTrue();
+        assertThat(scheduler.isIdle()).isTrue();
     }
 
     @Test
-    void session_thatClosesWhileTheGatewayIsAway_doesNotThrow() {
+    void session_closedDuringAnOutage_doesNotThrow() {
         NodeSession session = register();
         gateway.fail();
 
@@ -192,14 +198,14 @@ class NodeSessionTest {
     }
 
     @Test
-    void session_thatAnInterruptedThreadCloses_leavesAndKeepsTheInterrupt() {
+    void session_closedByAnInterruptedThread_removesItsNodeAndKeepsTheInterrupt() {
         NodeSession session = register();
 
         Thread.currentThread().interrupt();
         session.close();
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(gateway.holds(7)).isFalse();
+        assertThat(gateway.isRegistered(7)).isFalse();
     }
 
     @Test
@@ -209,42 +215,42 @@ class NodeSessionTest {
         client.close();
 
         assertThat(session.state()).isEqualTo(SessionState.CLOSED);
-        assertThat(gateway.holds(7)).isFalse();
+        assertThat(gateway.isRegistered(7)).isFalse();
     }
 
     @Test
-    void session_inAnOutage_saysSinceWhen() {
+    void session_inAnOutage_reportsWhenItBegan() {
         NodeSession session = register();
         assertThat(session.disconnectedSince()).isEmpty();
         Instant before = Instant.now();
         gateway.fail();
-        time.pass();
+        scheduler.runNext();
         Optional<Instant> since = session.disconnectedSince();
-        assertThat(since).hasValueSatisfying(at -> assertThat(at).isBetween(before, Instant.now()));
-        time.pass();
+        assertThat(since).hasValueSatisfying(start -> assertThat(start).isBetween(before, Instant.now()));
+        scheduler.runNext();
         assertThat(session.disconnectedSince())
                 .as("the beginning of the outage")
                 .isEqualTo(since);
         assertThat(session.state()).isEqualTo(SessionState.DISCONNECTED);
-        assertThat(session.state().isOver()).isFalse();
-        assertThat(heard.lost).hasValue(2);
+        assertThat(session.state().isTerminal()).isFalse();
+        assertThat(listener.lostHeartbeats).hasValue(2);
         gateway.recover();
-        time.pass();
+        scheduler.runNext();
         assertThat(session.disconnectedSince()).isEmpty();
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(heard.lost).hasValue(2);
+        assertThat(listener.lostHeartbeats).hasValue(2);
     }
 
     @Test
-    void session_thatIsToldToFoundTheNextCluster_saysSo() {
+    void session_chosenToBootstrapAfterAReset_notifiesItsListener() {
         register();
         gateway.reset();
-        time.pass();
-        assertThat(heard.founded).containsExactly(1L, 2L);
+        scheduler.runNext();
+        assertThat(listener.bootstrapEpochs).containsExactly(1L, 2L);
     }
 
     @Test
-    void session_thatIsUpdated_keepsItsIncarnation_andRegistersSoTheNextTime() {
+    void session_thatIsUpdated_keepsItsIncarnation_andLaterRegistersWithTheNewDetails() {
         NodeSession session = register();
         NodeDescription moved = NodeDescription.of("10.0.0.9", 9000).metadata(Map.of("zone", "b"));
         Registration updated = session.update(moved);
@@ -254,106 +260,116 @@ class NodeSessionTest {
             assertThat(node.metadata()).containsEntry("zone", "b");
         });
         gateway.expire(7);
-        time.pass();
+        scheduler.runNext();
         assertThat(client.nodes().find(7)).map(Node::port).contains(9000);
         session.close();
         assertThatThrownBy(() -> session.update(moved)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void session_inAnOutage_triesMoreAndMoreSeldom_andIsToldOfItsBeginningAndEnd() {
+    void session_inAnOutage_backsOff_andReportsTheOutageAndRecovery() {
         NodeSession session = register();
         gateway.fail();
 
-        time.pass();
-        assertThat(time.delay()).isLessThanOrEqualTo(Duration.ofMillis(250));
+        scheduler.runNext();
+        assertThat(scheduler.delay()).isLessThanOrEqualTo(Duration.ofMillis(250));
         for (int failure = 0; failure < 9; failure++) {
-            time.pass();
+            scheduler.runNext();
         }
-        assertThat(time.delay()).isBetween(INTERVAL.dividedBy(2), INTERVAL);
+        assertThat(scheduler.delay()).isBetween(INTERVAL.dividedBy(2), INTERVAL);
         gateway.recover();
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(heard.words).containsExactly("registered", "outage UNAVAILABLE", "recovered");
-        assertThat(gateway.beats(7)).isEqualTo(1);
+        assertThat(listener.callbacks).containsExactly("registered", "outage UNAVAILABLE", "recovered");
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(time.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+        assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
         gateway.fail();
-        time.pass();
-        assertThat(time.delay()).as("the next outage begins anew").isLessThanOrEqualTo(Duration.ofMillis(250));
+        scheduler.runNext();
+        assertThat(scheduler.delay())
+                .as("the backoff is reset for the next outage")
+                .isLessThanOrEqualTo(Duration.ofMillis(250));
     }
 
-    /** A token may be renewed: a refusal ends nothing. */
+    /**
+     * Verifies that a session keeps retrying after its token is refused, because the token file may be renewed later.
+     */
     @Test
-    void session_thatIsRefusedWhileItRuns_tellsAndKeepsTrying() {
+    void runningSession_thatIsRefused_reportsAnOutageAndKeepsRetrying() {
         register();
         gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
-        time.pass();
+        scheduler.runNext();
         gateway.recover();
-        long refused = time.nanoTime();
-        while (gateway.beats(7) == 0) {
-            time.pass();
+        long refused = scheduler.nanoTime();
+        while (gateway.heartbeatCount(7) == 0) {
+            scheduler.runNext();
         }
 
-        assertThat(Duration.ofNanos(time.nanoTime() - refused)).isBetween(Duration.ofMinutes(4), Duration.ofMinutes(6));
-        assertThat(heard.words).containsExactly("registered", "outage UNAUTHENTICATED", "recovered");
-        assertThat(gateway.beats(7)).isEqualTo(1);
+        assertThat(Duration.ofNanos(scheduler.nanoTime() - refused))
+                .isBetween(Duration.ofMinutes(4), Duration.ofMinutes(6));
+        assertThat(listener.callbacks).containsExactly("registered", "outage UNAUTHENTICATED", "recovered");
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
     }
 
     @Test
-    void session_thatRegistersAnewAndLosesTheReply_repeatsTheIncarnation() {
+    void session_thatRegistersAgainAndLosesTheReply_reusesTheIncarnation() {
         NodeSession session = register();
         gateway.expire(7);
         gateway.loseRegistrationReplies(1);
 
-        time.pass();
+        scheduler.runNext();
         assertThat(session.state()).isEqualTo(SessionState.REJOINING);
-        time.pass();
+        scheduler.runNext();
 
-        List<Long> tried = gateway.incarnations(7);
-        assertThat(tried).hasSize(3);
-        assertThat(tried.get(1)).isNotEqualTo(tried.get(0)).isEqualTo(tried.get(2));
+        List<Long> incarnations = gateway.incarnations(7);
+        assertThat(incarnations).hasSize(3);
+        assertThat(incarnations.get(1)).isNotEqualTo(incarnations.get(0)).isEqualTo(incarnations.get(2));
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
     }
 
-    /** A registration arrived, its answer was lost, and somebody else registered since: who came later stays. */
+    /**
+     * Verifies that a retried registration does not displace a newer process. In this test, the gateway applies a
+     * registration, but the response is lost. Before the session retries, another process registers as the same node.
+     */
     @Test
     void sessionInDoubt_thatFindsItselfReplaced_doesNotDisplaceItsSuccessor() {
         NodeSession session = register();
-        gateway.forgetEverything();
-        beatIsAnsweredButTheRegistrationIsLost();
+        gateway.loseState();
+        loseTheReplyToTheNextRegistration();
         gateway.replace(7);
 
-        time.pass();
+        scheduler.runNext();
 
         assertThat(session.state()).isEqualTo(SessionState.REPLACED);
-        assertThat(heard.words).endsWith("replaced");
+        assertThat(listener.callbacks).endsWith("replaced");
     }
 
     @Test
-    void sessionInDoubt_thatFindsItselfExpired_takesAFreshIncarnation() {
+    void sessionInDoubt_thatFindsItselfExpired_usesANewIncarnation() {
         NodeSession session = register();
-        gateway.forgetEverything();
-        beatIsAnsweredButTheRegistrationIsLost();
+        gateway.loseState();
+        loseTheReplyToTheNextRegistration();
         gateway.expire(7);
 
-        time.pass();
+        scheduler.runNext();
 
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        List<Long> tried = gateway.incarnations(7);
-        assertThat(tried).hasSize(4);
-        assertThat(tried.get(1)).as("the retry repeats").isEqualTo(tried.get(2));
-        assertThat(tried.get(3)).as("then anew").isNotIn(tried.get(0), tried.get(2));
+        List<Long> incarnations = gateway.incarnations(7);
+        assertThat(incarnations).hasSize(4);
+        assertThat(incarnations.get(1)).as("the retry reuses the incarnation").isEqualTo(incarnations.get(2));
+        assertThat(incarnations.get(3))
+                .as("the final attempt uses a new incarnation")
+                .isNotIn(incarnations.get(0), incarnations.get(2));
     }
 
-    private void beatIsAnsweredButTheRegistrationIsLost() {
+    private void loseTheReplyToTheNextRegistration() {
         gateway.loseRegistrationReplies(1);
-        time.pass();
+        scheduler.runNext();
         assertThat(gateway.incarnations(7)).hasSize(2);
     }
 
     @Test
-    void registration_thatIsRefusedForGood_isNotRepeated() {
+    void registration_thatIsPermanentlyRefused_isNotRetried() {
         for (Status.Code code : List.of(
                 Status.Code.UNAUTHENTICATED,
                 Status.Code.PERMISSION_DENIED,
@@ -366,172 +382,184 @@ class NodeSessionTest {
                 assertThat(refused.reason()).contains("SOME_REASON");
                 assertThat(refused)
                         .hasMessage("gateway " + gateway.target() + ": " + code
-                                + " (SOME_REASON): the fake gateway says no");
+                                + " (SOME_REASON): refused by the fake gateway");
             });
-            assertThat(time.sleeps()).isEmpty();
+            assertThat(scheduler.sleeps()).isEmpty();
         }
     }
 
     @Test
-    void registration_whileTheGatewayStaysAway_isGivenUpAfterTheGivenPatience() {
+    void registration_whileTheGatewayIsUnavailable_failsAfterTheTimeout() {
         gateway.fail();
 
         assertThatThrownBy(this::register)
-                .isInstanceOfSatisfying(
-                        GatewayException.class, away -> assertThat(away.code()).isEqualTo("UNAVAILABLE"));
+                .isInstanceOfSatisfying(GatewayException.class, failure -> assertThat(failure.code())
+                        .isEqualTo("UNAVAILABLE"));
 
-        Duration slept = time.sleeps().stream().reduce(Duration.ZERO, Duration::plus);
+        Duration slept = scheduler.sleeps().stream().reduce(Duration.ZERO, Duration::plus);
         assertThat(slept).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(30));
-        assertThat(time.sleeps()).allMatch(pause -> pause.compareTo(Duration.ofSeconds(5)) <= 0);
+        assertThat(scheduler.sleeps()).allMatch(pause -> pause.compareTo(Duration.ofSeconds(5)) <= 0);
     }
 
     @Test
-    void leaderReport_tellsWhatIsOnRecord_whetherAcceptedOrNot() {
+    void leaderReport_returnsTheRecordedState_whetherAcceptedOrNot() {
         NodeSession session = register();
 
         assertThat(session.reportLeader(7, OptionalLong.of(3))).isEqualTo(new LeaderReport(true, 7, 3, ""));
 
-        LeaderReport late = session.reportLeader(7, OptionalLong.of(2));
-        assertThat(late.accepted()).isFalse();
-        assertThat(late.term()).isEqualTo(3);
-        assertThat(late.message()).contains("expected");
+        LeaderReport outdated = session.reportLeader(7, OptionalLong.of(2));
+        assertThat(outdated.accepted()).isFalse();
+        assertThat(outdated.term()).isEqualTo(3);
+        assertThat(outdated.message()).contains("expected");
         assertThat(client.leader().leader())
                 .hasValueSatisfying(node -> assertThat(node.id()).isEqualTo(7));
         assertThat(client.stats().leaderId()).isEqualTo(7);
     }
 
-    /** B2, seen from the node: an in-memory gateway that restarts must not have a second cluster founded. */
+    /**
+     * Verifies that a gateway that has lost its state does not choose an existing cluster member as the bootstrap node.
+     * If a member could be chosen, restarting an in-memory gateway would create a second cluster (B2).
+     */
     @Test
-    void memberOfAFoundedCluster_thatRegistersAnew_isNeverToldToFoundOne() {
+    void memberOfABootstrappedCluster_thatRegistersAgain_isNeverTheBootstrapNode() {
         NodeSession session = register();
         session.reportLeader(7, OptionalLong.of(1));
-        gateway.forgetEverything();
+        gateway.loseState();
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.epochsClaimed(7)).containsExactly(0L, 1L);
+        assertThat(gateway.claimedEpochs(7)).containsExactly(0L, 1L);
         assertThat(session.isBootstrap()).isFalse();
     }
 
     @Test
-    void memberOfAClusterThatWasReset_mayFoundTheNext() {
+    void memberOfAClusterThatWasReset_mayBootstrapTheNextCluster() {
         NodeSession session = register(NODE.memberOfEpoch(1));
         assertThat(session.isBootstrap()).isFalse();
         gateway.reset();
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.epochsClaimed(7)).containsExactly(1L, 0L);
+        assertThat(gateway.claimedEpochs(7)).containsExactly(1L, 0L);
         assertThat(session.isBootstrap()).isTrue();
         assertThat(session.epoch()).isEqualTo(2);
     }
 
     @Test
     void listener_thatThrows_doesNotStopTheSession() {
-        SessionListener clumsy = new SessionListener() {
+        SessionListener throwingListener = new SessionListener() {
             @Override
             public void registered(Registration registration) {
-                throw new IllegalStateException("clumsy");
+                throw new IllegalStateException("listener failure");
             }
         };
-        client.register(NODE, clumsy, Duration.ofSeconds(30), time, new Random(1));
+        client.register(NODE, throwingListener, Duration.ofSeconds(30), scheduler, new Random(1));
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.beats(7)).isEqualTo(1);
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
     }
 
     @Test
-    void session_beatsOnOneStream() {
+    void session_sendsAllHeartbeatsOnOneStream() {
         register();
-        for (int beat = 1; beat <= 5; beat++) {
-            time.pass();
+        for (int heartbeat = 1; heartbeat <= 5; heartbeat++) {
+            scheduler.runNext();
         }
-        assertThat(gateway.beats(7)).isEqualTo(5);
-        assertThat(gateway.streamsAskedFor()).isEqualTo(1);
-        assertThat(gateway.openStreams()).isEqualTo(1);
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(5);
+        assertThat(gateway.requestedStreamCount()).isEqualTo(1);
+        assertThat(gateway.openStreamCount()).isEqualTo(1);
     }
 
     @Test
-    void session_thatCloses_leavesFirst_andThenItsStream() {
+    void session_thatIsClosed_removesItsNode_andThenClosesItsStream() {
         NodeSession session = register();
-        time.pass();
+        scheduler.runNext();
         session.close();
-        assertThat(gateway.holds(7)).isFalse();
-        await().until(() -> gateway.openStreams() == 0);
+        assertThat(gateway.isRegistered(7)).isFalse();
+        await().until(() -> gateway.openStreamCount() == 0);
     }
 
     @Test
-    void session_whoseStreamBreaks_beatsOnANewOne_soon_andNobodyIsTold() {
+    void session_whoseStreamBreaks_reopensItPromptly_withoutReportingAnOutage() {
         register();
-        time.pass();
-        time.pass();
+        scheduler.runNext();
+        scheduler.runNext();
         gateway.breakStreams();
-        await().until(() -> time.delay().compareTo(Duration.ofMillis(250)) <= 0);
-        time.pass();
-        assertThat(gateway.beats(7)).isEqualTo(3);
-        assertThat(gateway.streamsAskedFor()).isEqualTo(2);
-        assertThat(gateway.openStreams()).isEqualTo(1);
-        assertThat(heard.words).containsExactly("registered");
-        assertThat(time.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+        await().until(() -> scheduler.delay().compareTo(Duration.ofMillis(250)) <= 0);
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(3);
+        assertThat(gateway.requestedStreamCount()).isEqualTo(2);
+        assertThat(gateway.openStreamCount()).isEqualTo(1);
+        assertThat(listener.callbacks).containsExactly("registered");
+        assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
     }
 
     @Test
-    void heartbeat_whoseStreamFails_isRepeatedAsACall() {
+    void heartbeat_whoseStreamFails_isRetriedAsAUnaryCall() {
         register();
         gateway.loseReplies(1);
-        time.pass();
-        assertThat(gateway.beats(7)).as("one of them unanswered").isEqualTo(2);
-        assertThat(heard.words).containsExactly("registered");
-        time.pass();
-        assertThat(gateway.streamsAskedFor()).isEqualTo(2);
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7))
+                .as("two heartbeats, including the one whose response was lost")
+                .isEqualTo(2);
+        assertThat(listener.callbacks).containsExactly("registered");
+        scheduler.runNext();
+        assertThat(gateway.requestedStreamCount()).isEqualTo(2);
     }
 
-    /** Older gateways stay in the field; they are asked for a stream again now and then, since they may be renewed. */
+    /**
+     * Verifies that the client falls back to unary heartbeats with a legacy gateway, which does not support streams.
+     * The client periodically tries a stream again, in case the gateway has been upgraded.
+     */
     @Test
-    void session_withAnOlderGateway_beatsCallByCall() {
+    void session_withALegacyGateway_sendsUnaryHeartbeats() {
         gateway.serveStreams(false);
         register();
-        for (int beat = 1; beat <= 1 + Heartbeats.CALLS_BEFORE_THE_NEXT_STREAM; beat++) {
-            time.pass();
-            assertThat(gateway.beats(7)).isEqualTo(beat);
-            assertThat(gateway.streamsAskedFor()).isEqualTo(1);
+        for (int heartbeat = 1; heartbeat <= 1 + HeartbeatSender.UNARY_CALLS_BEFORE_STREAM_RETRY; heartbeat++) {
+            scheduler.runNext();
+            assertThat(gateway.heartbeatCount(7)).isEqualTo(heartbeat);
+            assertThat(gateway.requestedStreamCount()).isEqualTo(1);
         }
         gateway.serveStreams(true);
-        time.pass();
-        time.pass();
-        assertThat(gateway.streamsAskedFor()).isEqualTo(2);
-        assertThat(gateway.openStreams()).isEqualTo(1);
-        assertThat(heard.words).containsExactly("registered");
+        scheduler.runNext();
+        scheduler.runNext();
+        assertThat(gateway.requestedStreamCount()).isEqualTo(2);
+        assertThat(gateway.openStreamCount()).isEqualTo(1);
+        assertThat(listener.callbacks).containsExactly("registered");
     }
 
     @Test
-    void session_whoseStreamsNeverLast_beatsCallByCall() {
+    void session_whoseStreamsKeepBreaking_sendsUnaryHeartbeats() {
         register();
-        for (int broken = 1; broken <= Heartbeats.USELESS_STREAMS; broken++) {
-            time.pass();
-            assertThat(gateway.streamsAskedFor()).isEqualTo(broken);
+        for (int broken = 1; broken <= HeartbeatSender.MAX_SHORT_LIVED_STREAMS; broken++) {
+            scheduler.runNext();
+            assertThat(gateway.requestedStreamCount()).isEqualTo(broken);
             gateway.breakStreams();
-            await().until(() -> time.delay().compareTo(Duration.ofSeconds(2)) < 0);
+            await().until(() -> scheduler.delay().compareTo(Duration.ofSeconds(2)) < 0);
         }
-        time.pass();
-        time.pass();
-        assertThat(gateway.beats(7)).isEqualTo(Heartbeats.USELESS_STREAMS + 2);
-        assertThat(gateway.streamsAskedFor()).isEqualTo(Heartbeats.USELESS_STREAMS);
+        scheduler.runNext();
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(HeartbeatSender.MAX_SHORT_LIVED_STREAMS + 2);
+        assertThat(gateway.requestedStreamCount()).isEqualTo(HeartbeatSender.MAX_SHORT_LIVED_STREAMS);
     }
 
-    /** B5 and T2 come to a session on a stream as they do to its calls. */
+    /**
+     * Verifies that a session registers again after its lease has expired (T2). The gateway reports the expiry by
+     * sending {@code not_found} on the heartbeat stream, and then closes the stream. Closing the stream must not
+     * trigger an early heartbeat.
+     */
     @Test
-    void session_onAStream_thatIsToldOfItsEnd_registersAnew_andIsNotWokenByTheStreamsEnd() {
+    void session_thatGetsNotFoundOnAStream_registersAgain_andIgnoresTheStreamClosing() {
         register();
-        time.pass();
+        scheduler.runNext();
         gateway.expire(7);
-        time.pass();
+        scheduler.runNext();
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
-        await().until(() -> gateway.openStreams() == 0);
-        assertThat(time.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
-        time.pass();
-        assertThat(gateway.beats(7)).isEqualTo(2);
-        assertThat(gateway.streamsAskedFor()).isEqualTo(2);
+        await().until(() -> gateway.openStreamCount() == 0);
+        assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
+        assertThat(gateway.requestedStreamCount()).isEqualTo(2);
     }
 }

@@ -20,64 +20,70 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What programs may use of the library is listed in {@code public-api.txt}, so that no change of it goes unnoticed. If a
- * change is meant, copy {@code target/public-api.txt} over that file, and say in CHANGELOG.md what callers have to do.
+ * Compares the library's public API with the checked-in {@code public-api.txt}, so that no API change goes unnoticed.
+ * If a change is intended, replace the checked-in file with {@code target/public-api.txt}, and describe the migration
+ * in CHANGELOG.md.
  */
 class PublicApiTest {
-    private static final Path LISTED = Path.of("src/test/resources/public-api.txt");
-    private static final Path FOUND = Path.of("target/public-api.txt");
+    private static final Path EXPECTED = Path.of("src/test/resources/public-api.txt");
+    private static final Path ACTUAL = Path.of("target/public-api.txt");
 
     @Test
-    void thePublicApi_isAsListed() throws IOException {
-        List<String> found = new ClassFileImporter()
+    void thePublicApi_matchesTheGoldenFile() throws IOException {
+        List<String> actual = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.rollcall.client").stream()
-                        .filter(PublicApiTest::isOpen)
+                        .filter(PublicApiTest::isExported)
                         .sorted(Comparator.comparing(JavaClass::getName))
-                        .flatMap(PublicApiTest::described)
+                        .flatMap(PublicApiTest::describe)
                         .toList();
-        Files.write(FOUND, found);
-        assertThat(found).as("copy %s over %s if it is meant", FOUND, LISTED).isEqualTo(Files.readAllLines(LISTED));
+        Files.write(ACTUAL, actual);
+        assertThat(actual)
+                .as("copy %s over %s if the API change is intended", ACTUAL, EXPECTED)
+                .isEqualTo(Files.readAllLines(EXPECTED));
     }
 
-    private static boolean isOpen(JavaClass type) {
-        return isOpen(type.getModifiers())
-                && type.getEnclosingClass().map(PublicApiTest::isOpen).orElse(true);
+    private static boolean isExported(JavaClass type) {
+        return isExported(type.getModifiers())
+                && type.getEnclosingClass().map(PublicApiTest::isExported).orElse(true);
     }
 
-    private static boolean isOpen(Set<JavaModifier> modifiers) {
+    private static boolean isExported(Set<JavaModifier> modifiers) {
         return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
     }
 
-    private static Stream<String> described(JavaClass type) {
+    private static Stream<String> describe(JavaClass type) {
         List<String> lines = new ArrayList<>();
-        lines.add(words(type.getModifiers())
+        lines.add(formatModifiers(type.getModifiers())
                 + type.getName()
-                + type.getRawSuperclass().map(of -> " extends " + of.getName()).orElse("")
+                + type.getRawSuperclass()
+                        .map(supertype -> " extends " + supertype.getName())
+                        .orElse("")
                 + type.getRawInterfaces().stream()
                         .map(JavaClass::getName)
                         .sorted()
-                        .map(of -> " implements " + of)
+                        .map(supertype -> " implements " + supertype)
                         .collect(Collectors.joining()));
         Stream<String> fields = type.getFields().stream()
-                .filter(field -> isOpen(field.getModifiers()))
-                .map(field -> words(field.getModifiers()) + field.getRawType().getName() + " " + field.getName());
+                .filter(field -> isExported(field.getModifiers()))
+                .map(field -> formatModifiers(field.getModifiers())
+                        + field.getRawType().getName() + " " + field.getName());
         Stream<String> codeUnits = type.getCodeUnits().stream()
-                .filter(unit -> isOpen(unit.getModifiers())
+                .filter(unit -> isExported(unit.getModifiers())
                         && !unit.getModifiers().contains(JavaModifier.SYNTHETIC)
                         && !unit.getModifiers().contains(JavaModifier.BRIDGE))
-                .map(PublicApiTest::described);
+                .map(PublicApiTest::describe);
         Stream.concat(fields, codeUnits).sorted().map(line -> "    " + line).forEach(lines::add);
         return lines.stream();
     }
 
-    private static String described(JavaCodeUnit unit) {
-        return words(unit.getModifiers()) + unit.getRawReturnType().getName() + " " + unit.getName()
+    private static String describe(JavaCodeUnit unit) {
+        return formatModifiers(unit.getModifiers()) + unit.getRawReturnType().getName() + " " + unit.getName()
                 + unit.getRawParameterTypes().stream()
                         .map(JavaClass::getName)
                         .collect(Collectors.joining(", ", "(", ")"));
     }
 
-    private static String words(Set<JavaModifier> modifiers) {
+    private static String formatModifiers(Set<JavaModifier> modifiers) {
         return modifiers.stream()
                 .filter(modifier -> modifier != JavaModifier.SYNTHETIC)
                 .map(modifier -> modifier.name().toLowerCase(Locale.ROOT) + " ")

@@ -13,24 +13,20 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Where the gateway says how long to wait, whatever the client repeats by itself waits that long. Planted bugs: a
- * heartbeat refused on its stream repeated as a call, a broken stream opened anew after the interval at most, a higher
- * epoch looked into at once, the last address asked deciding for all.
- */
+/** Tests that every automatic retry honors the retry delay that the gateway requests. */
 class RetryDelayTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(10);
-    /** More than any pause of the client's own. */
-    private static final Duration TOLD = Duration.ofSeconds(60);
+    /** The delay that the gateway requests, which is longer than the client's own backoff. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(60);
 
     private static final NodeDescription NODE = NodeDescription.of("10.0.0.7", 5000);
 
     private final FakeGateway gateway = FakeGateway.start();
     private final FakeGateway second = FakeGateway.start();
     private final GatewayClient client = gateway.client(7);
-    private final HandTime time = new HandTime();
-    private final HeardEvents heard = new HeardEvents();
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final RecordingSessionListener listener = new RecordingSessionListener();
 
     RetryDelayTest() {
         gateway.heartbeatInterval(INTERVAL);
@@ -45,170 +41,186 @@ class RetryDelayTest {
     }
 
     private NodeSession register() {
-        return client.register(NODE, heard, Duration.ofSeconds(30), time, new Random(1));
+        return client.register(NODE, listener, Duration.ofSeconds(30), scheduler, new Random(1));
     }
 
     private void refuse() {
-        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", TOLD);
+        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", RETRY_DELAY);
     }
 
     @Test
-    void heartbeat_refusedOnItsStream_isRepeatedAfterTheDelay_andNotAsACallBefore() {
+    void heartbeat_refusedOnItsStream_isRetriedAfterTheDelay_withoutAUnaryFallback() {
         register();
-        time.pass();
+        scheduler.runNext();
         refuse();
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.refusals()).isEqualTo(1);
-        assertThat(time.delay()).isEqualTo(TOLD);
+        assertThat(gateway.refusalCount()).isEqualTo(1);
+        assertThat(scheduler.delay()).isEqualTo(RETRY_DELAY);
         gateway.recover();
-        time.pass();
-        assertThat(gateway.beats(7)).isEqualTo(2);
-        assertThat(heard.words).containsExactly("registered", "outage RESOURCE_EXHAUSTED", "recovered");
-        assertThat(time.delay()).isLessThanOrEqualTo(INTERVAL.multipliedBy(2));
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
+        assertThat(listener.callbacks).containsExactly("registered", "outage RESOURCE_EXHAUSTED", "recovered");
+        assertThat(scheduler.delay()).isLessThanOrEqualTo(INTERVAL.multipliedBy(2));
     }
 
     @Test
-    void heartbeat_refusedAsACall_isRepeatedAfterTheDelay() {
+    void unaryHeartbeat_thatIsRefused_isRetriedAfterTheDelay() {
         gateway.serveStreams(false);
         register();
-        time.pass();
+        scheduler.runNext();
         refuse();
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.refusals()).isEqualTo(1);
-        assertThat(time.delay()).isEqualTo(TOLD);
+        assertThat(gateway.refusalCount()).isEqualTo(1);
+        assertThat(scheduler.delay()).isEqualTo(RETRY_DELAY);
     }
 
-    /** Who told so knows the lease, too; a lease that is over by then is no reason to come sooner. */
+    /**
+     * Verifies that the client waits for the full retry delay even if the node's lease expires in the meantime. The
+     * gateway knows the lease duration when it chooses the delay, so the client does not override that choice.
+     */
     @Test
-    void heartbeat_refusedForLongerThanItsLeaseLasts_waitsAllTheSame_andRegistersAnew() {
+    void session_withADelayLongerThanItsLease_waitsAnyway_andRegistersAgain() {
         NodeSession session = register();
-        Duration beyond = session.registration().nodeTimeout().multipliedBy(3);
-        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", beyond);
+        Duration longDelay = session.registration().nodeTimeout().multipliedBy(3);
+        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", longDelay);
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(time.delay()).isEqualTo(beyond);
+        assertThat(scheduler.delay()).isEqualTo(longDelay);
         gateway.recover();
         gateway.expire(7);
-        time.pass();
+        scheduler.runNext();
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
     }
 
     @Test
-    void stream_thatBreaksBetweenHeartbeats_isOpenedAnewAfterTheDelay_thoughTheIntervalIsShorter() {
+    void brokenStream_isReopenedAfterTheDelay_evenIfTheIntervalIsShorter() {
         register();
-        time.pass();
+        scheduler.runNext();
 
-        gateway.breakStreams(TOLD);
+        gateway.breakStreams(RETRY_DELAY);
 
-        await().until(() -> time.delay().equals(TOLD));
-        assertThat(gateway.streamsAskedFor()).isEqualTo(1);
-        time.pass();
-        assertThat(gateway.streamsAskedFor()).isEqualTo(2);
-        assertThat(gateway.beats(7)).isEqualTo(2);
+        await().until(() -> scheduler.delay().equals(RETRY_DELAY));
+        assertThat(gateway.requestedStreamCount()).isEqualTo(1);
+        scheduler.runNext();
+        assertThat(gateway.requestedStreamCount()).isEqualTo(2);
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
     }
 
-    /** B5 says at once; but a gateway that asked to be left alone is overloaded, and says so to all its nodes. */
+    /**
+     * A session normally registers again as soon as it sees a higher epoch (B5). Verifies that the session first waits
+     * for any retry delay to elapse. The gateway requests a delay when it is overloaded, and would be overloaded
+     * further if every node retried early.
+     */
     @Test
     void higherEpoch_seenWhileTheSessionWaits_doesNotCutTheWaitShort() {
         NodeSession session = register();
         refuse();
-        time.pass();
+        scheduler.runNext();
         gateway.recover();
-        gateway.raiseEpoch();
+        gateway.incrementEpoch();
 
         client.nodes();
 
-        assertThat(time.delay()).isEqualTo(TOLD);
-        time.pass();
+        assertThat(scheduler.delay()).isEqualTo(RETRY_DELAY);
+        scheduler.runNext();
         assertThat(session.epoch()).isEqualTo(2);
     }
 
     @Test
-    void registration_isRepeatedAfterTheDelay_asLongAsThereIsPatience() {
-        Duration told = Duration.ofSeconds(7);
-        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", told);
+    void registration_isRetriedAfterTheDelay_untilTheTimeout() {
+        Duration retryDelay = Duration.ofSeconds(7);
+        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", retryDelay);
 
-        GatewayException gaveUp = catchThrowableOfType(GatewayException.class, this::register);
+        GatewayException failure = catchThrowableOfType(GatewayException.class, this::register);
 
-        assertThat(gaveUp.retryAfter()).hasValue(told);
-        assertThat(time.sleeps()).containsExactly(told, told, told, told);
-        assertThat(gateway.refusals()).isEqualTo(5);
+        assertThat(failure.retryAfter()).hasValue(retryDelay);
+        assertThat(scheduler.sleeps()).containsExactly(retryDelay, retryDelay, retryDelay, retryDelay);
+        assertThat(gateway.refusalCount()).isEqualTo(5);
     }
 
     @Test
-    void registrationAnew_isRepeatedAfterTheDelay() {
+    void reregistration_isRetriedAfterTheDelay() {
         NodeSession session = register();
         gateway.expire(7);
         gateway.loseRegistrationReplies(1);
-        time.pass();
+        scheduler.runNext();
         assertThat(session.state()).isEqualTo(SessionState.REJOINING);
         refuse();
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(gateway.refusals()).isEqualTo(1);
-        assertThat(time.delay()).isEqualTo(TOLD);
+        assertThat(gateway.refusalCount()).isEqualTo(1);
+        assertThat(scheduler.delay()).isEqualTo(RETRY_DELAY);
     }
 
     @Test
-    void watch_isRepeatedAfterTheDelay() {
-        HurriedTime hurried = new HurriedTime();
-        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "TOO_MANY_WATCHERS", TOLD);
+    void watch_isRetriedAfterTheDelay() {
+        ImmediateScheduler immediateScheduler = new ImmediateScheduler();
+        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "TOO_MANY_WATCHERS", RETRY_DELAY);
 
-        ClusterWatch watch = client.watch(new HeardChanges(), hurried, new Random(1));
+        ClusterWatch watch = client.watch(new RecordingWatchListener(), immediateScheduler, new Random(1));
 
-        await().until(() -> hurried.delays.size() > 3);
-        assertThat(List.copyOf(hurried.delays).subList(1, 4)).containsOnly(TOLD);
+        await().until(() -> immediateScheduler.delays.size() > 3);
+        assertThat(List.copyOf(immediateScheduler.delays).subList(1, 4)).containsOnly(RETRY_DELAY);
         watch.close();
     }
 
-    /** When it comes again is its owner's business, who is told. */
+    /**
+     * Verifies that the client does not retry a refused leader report. The application decides when to retry, so the
+     * exception must expose the requested delay.
+     */
     @Test
-    void leaderReport_thatIsRefused_isNotRepeated_andTellsTheDelay() {
+    void leaderReport_thatIsRefused_isNotRetried_andExposesTheDelay() {
         NodeSession session = register();
         refuse();
 
         GatewayException refusal =
                 catchThrowableOfType(GatewayException.class, () -> session.reportLeader(7, OptionalLong.of(1)));
 
-        assertThat(refusal.retryAfter()).hasValue(TOLD);
-        assertThat(gateway.refusals()).isEqualTo(1);
+        assertThat(refusal.retryAfter()).hasValue(RETRY_DELAY);
+        assertThat(gateway.refusalCount()).isEqualTo(1);
     }
 
-    /** The other address is tried meanwhile, as ever; but then nobody is asked again before all may be. */
+    /**
+     * Verifies that a retry delay from one address does not prevent failover to another. If all addresses fail, the
+     * exception carries the longest delay that any of them requested.
+     */
     @Test
-    void addresses_thatAreAllUnavailable_areAskedAgainAfterTheLongestDelay() {
-        gateway.refuse(Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", TOLD);
+    void call_withAllAddressesUnavailable_reportsTheLongestDelay() {
+        gateway.refuse(Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", RETRY_DELAY);
         second.fail();
-        try (GatewayClient both = GatewayClient.builder()
+        try (GatewayClient twoAddressClient = GatewayClient.builder()
                 .targets(List.of(gateway.target(), second.target()))
                 .plaintextForTests(7)
                 .build()) {
-            GatewayException refusal = catchThrowableOfType(GatewayException.class, both::stats);
+            GatewayException refusal = catchThrowableOfType(GatewayException.class, twoAddressClient::stats);
 
-            assertThat(refusal.retryAfter()).hasValue(TOLD);
-            assertThat(gateway.refusals()).isEqualTo(1);
-            assertThat(second.refusals()).isEqualTo(1);
+            assertThat(refusal.retryAfter()).hasValue(RETRY_DELAY);
+            assertThat(gateway.refusalCount()).isEqualTo(1);
+            assertThat(second.refusalCount()).isEqualTo(1);
         }
     }
 
-    /** The heart of a node must not stand still over a number. */
+    /**
+     * Verifies that the client caps the retry delay that a gateway requests, so that a huge value cannot stop a node's
+     * heartbeats forever.
+     */
     @Test
-    void delay_beyondAllReason_isADay() {
+    void excessiveDelay_isCappedAtOneDay() {
         register();
         gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", Duration.ofSeconds(Long.MAX_VALUE / 2));
 
-        time.pass();
+        scheduler.runNext();
 
-        assertThat(time.delay()).isEqualTo(Duration.ofDays(1));
+        assertThat(scheduler.delay()).isEqualTo(Duration.ofDays(1));
         gateway.recover();
-        time.pass();
-        assertThat(gateway.beats(7)).isEqualTo(1);
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
     }
 }

@@ -18,10 +18,12 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples in the Javadoc compile, and README.md's test with a fake gateway runs. */
+/** Checks that the examples in the Javadoc and the client guide compile, and that the guide's example test passes. */
 class SnippetsTest {
     private static final Pattern IN_JAVADOC = Pattern.compile("<pre>\\{@code\n(.*?)\n \\* }</pre>", Pattern.DOTALL);
-    private static final Pattern IN_README =
+    private static final Path GUIDE = Path.of("../../docs/guides/clients.md");
+    private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern TEST_BLOCK =
             Pattern.compile("```java\n((?:(?!```).)*?class (\\w+Test) .*?)```", Pattern.DOTALL);
 
     @TempDir
@@ -29,39 +31,49 @@ class SnippetsTest {
 
     private void compile(List<Path> sources) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter said = new StringWriter();
+        StringWriter compilerOutput = new StringWriter();
         boolean compiled = compiler.getTask(
-                        said,
+                        compilerOutput,
                         null,
                         null,
                         List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", dir.toString()),
                         null,
                         compiler.getStandardFileManager(null, null, null).getJavaFileObjectsFromPaths(sources))
                 .call();
-        assertThat(compiled).as("%s", said).isTrue();
+        assertThat(compiled).as("%s", compilerOutput).isTrue();
+    }
+
+    /**
+     * Writes a source file that wraps the statements in a method. The class has {@code client} and {@code session}
+     * fields, so that a snippet can use those variables without declaring them.
+     */
+    private Path wrapInClass(String name, String statements) throws IOException {
+        return Files.writeString(dir.resolve(name + ".java"), """
+                import io.rollcall.client.*;
+                import io.rollcall.client.testing.*;
+                import java.nio.file.*;
+                import java.util.*;
+
+                class %s {
+                    GatewayClient client;
+                    NodeSession session;
+
+                    void run() throws Exception {
+                %s
+                    }
+                }
+                """.formatted(name, statements));
     }
 
     @Test
-    void theJavadocsExamples_compile() throws IOException {
+    void javadocExamples_compile() throws IOException {
         List<Path> sources = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Matcher snippet = IN_JAVADOC.matcher(Files.readString(file));
                 while (snippet.find()) {
-                    String name = "Snippet" + sources.size();
                     String body = snippet.group(1).replaceAll("(?m)^ \\* ?", "");
-                    sources.add(Files.writeString(dir.resolve(name + ".java"), """
-                            import io.rollcall.client.*;
-                            import io.rollcall.client.testing.*;
-                            import java.nio.file.Path;
-                            import java.util.*;
-
-                            class %s {
-                                void run() throws Exception {
-                            %s
-                                }
-                            }
-                            """.formatted(name, body)));
+                    sources.add(wrapInClass("Snippet" + sources.size(), body));
                 }
             }
         }
@@ -70,9 +82,22 @@ class SnippetsTest {
     }
 
     @Test
-    void theReadmesTest_passes() throws Exception {
-        Matcher snippet = IN_README.matcher(Files.readString(Path.of("../../README.md")));
-        assertThat(snippet.find()).as("a test in README.md").isTrue();
+    void guideExamples_compile() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        Matcher block = JAVA_BLOCK.matcher(Files.readString(GUIDE));
+        while (block.find()) {
+            if (!TEST_BLOCK.matcher(block.group()).matches()) {
+                sources.add(wrapInClass("Snippet" + sources.size(), block.group(1)));
+            }
+        }
+        assertThat(sources).isNotEmpty();
+        compile(sources);
+    }
+
+    @Test
+    void guideTestExample_passes() throws Exception {
+        Matcher snippet = TEST_BLOCK.matcher(Files.readString(GUIDE));
+        assertThat(snippet.find()).as("a test in docs/guides/clients.md").isTrue();
         compile(List.of(Files.writeString(dir.resolve(snippet.group(2) + ".java"), snippet.group(1))));
         try (URLClassLoader loader = new URLClassLoader(new URL[] {dir.toUri().toURL()})) {
             Class<?> test = loader.loadClass(snippet.group(2));

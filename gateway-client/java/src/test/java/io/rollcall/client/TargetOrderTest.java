@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each node's order of the addresses. */
+/** Tests the order in which a node tries the gateway addresses. The order depends on the node's identity. */
 class TargetOrderTest {
     private static final List<Target> TARGETS = Stream.of("a.example", "b.example", "[fd00::7]:9000")
             .map(Target::parse)
@@ -22,7 +22,10 @@ class TargetOrderTest {
                 .toList();
     }
 
-    /** The Python client's test has the same table. */
+    /**
+     * Verifies the address order for three fixed nodes. The Python client's test expects the same values, which keeps
+     * the two clients consistent.
+     */
     @Test
     void theOrder_isTheSameInEveryClient() {
         assertThat(order(TARGETS, 1)).containsExactly("b.example:8090", "a.example:8090", "[fd00::7]:9000");
@@ -31,14 +34,14 @@ class TargetOrderTest {
     }
 
     @Test
-    void theOrder_doesNotDependOnTheListsOwn() {
+    void theOrder_doesNotDependOnTheInputOrder() {
         List<Target> reversed = new java.util.ArrayList<>(TARGETS);
         Collections.reverse(reversed);
         assertThat(order(reversed, 1)).isEqualTo(order(TARGETS, 1));
     }
 
     @Test
-    void nodesSpread_andThoseOfALostAddressSpreadOverTheOthers() {
+    void nodes_spreadEvenly_overFirstAndSecondChoices() {
         List<List<String>> orders = IntStream.rangeClosed(1, 3_000)
                 .mapToObj(node -> order(TARGETS, node))
                 .toList();

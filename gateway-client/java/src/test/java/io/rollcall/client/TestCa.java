@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A certificate authority of one test, made by the openssl command. */
+/** A certificate authority for a single test, created with the {@code openssl} command. */
 final class TestCa {
 
     private final Path directory;
@@ -40,7 +40,9 @@ final class TestCa {
         return directory.resolve(name + ".pem");
     }
 
-    /** Writes {@code <prefix>cert.pem} and {@code <prefix>key.pem}. */
+    /**
+     * Issues a certificate with the given subject alternative name. Writes the certificate to {@code <prefix>cert.pem}, and its private key to {@code <prefix>key.pem}.
+     */
     void issue(String prefix, String alternativeName) {
         try {
             Files.writeString(
@@ -81,7 +83,7 @@ final class TestCa {
                 prefix + "cert.pem");
     }
 
-    /** Skips the calling test if openssl is missing. */
+    /** Starts the openssl command, or skips the calling test if openssl is not installed. */
     private Process start(List<String> command) {
         try {
             return new ProcessBuilder(command)

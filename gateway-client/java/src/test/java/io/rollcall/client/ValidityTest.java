@@ -12,22 +12,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a credential should have been renewed. */
+/** Tests when a credential counts as expiring soon, and how a token's validity period is parsed. */
 class ValidityTest {
     private static final Path FILE = Path.of("token.jwt");
     private static final Instant NOW = Instant.parse("2026-11-01T00:00:00Z");
 
-    private static boolean isNearEnd(Duration life, Duration left) {
-        return new Validity(FILE, NOW.plus(left).minus(life), NOW.plus(left)).isNearEnd(NOW);
+    private static boolean expiresSoon(Duration lifetime, Duration remaining) {
+        return new Validity(FILE, NOW.plus(remaining).minus(lifetime), NOW.plus(remaining)).expiresSoon(NOW);
     }
 
     @Test
-    void theNotice_isATenthOfTheTime_andADayAtMost() {
-        assertThat(isNearEnd(Duration.ofMinutes(5), Duration.ofSeconds(31))).isFalse();
-        assertThat(isNearEnd(Duration.ofMinutes(5), Duration.ofSeconds(29))).isTrue();
-        assertThat(isNearEnd(Duration.ofDays(365), Duration.ofHours(25))).isFalse();
-        assertThat(isNearEnd(Duration.ofDays(365), Duration.ofHours(23))).isTrue();
-        assertThat(isNearEnd(Duration.ofHours(1), Duration.ofHours(-1))).isTrue();
+    void warningPeriod_isATenthOfTheLifetime_cappedAtOneDay() {
+        assertThat(expiresSoon(Duration.ofMinutes(5), Duration.ofSeconds(31))).isFalse();
+        assertThat(expiresSoon(Duration.ofMinutes(5), Duration.ofSeconds(29))).isTrue();
+        assertThat(expiresSoon(Duration.ofDays(365), Duration.ofHours(25))).isFalse();
+        assertThat(expiresSoon(Duration.ofDays(365), Duration.ofHours(23))).isTrue();
+        assertThat(expiresSoon(Duration.ofHours(1), Duration.ofHours(-1))).isTrue();
     }
 
     private static Optional<Validity> read(String claims) {
@@ -37,11 +37,11 @@ class ValidityTest {
     }
 
     @Test
-    void aTokensDates_areSeconds_alsoWithAFraction() {
+    void tokenDates_areParsedAsSeconds_evenWithAFraction() {
         assertThat(read("{\"exp\":1793500000.5,\"iat\":1793490000}"))
                 .contains(new Validity(FILE, Instant.ofEpochSecond(1793490000), Instant.ofEpochSecond(1793500000)));
         assertThat(read("{\"exp\":1793500000}"))
-                .as("since it was read")
+                .as("without iat, the period starts when the token is read")
                 .contains(new Validity(FILE, NOW, Instant.ofEpochSecond(1793500000)));
     }
 
@@ -58,7 +58,7 @@ class ValidityTest {
                 "{\"exp\":1e300}",
                 "{"
             })
-    void whatHasNoDate_isLeftToTheGateway(String claims) {
+    void token_withoutAReadableExpiry_hasNoValidityPeriod(String claims) {
         assertThat(read(claims)).isEmpty();
         assertThat(JwtClaims.of(claims).validity(FILE, NOW)).isEmpty();
     }

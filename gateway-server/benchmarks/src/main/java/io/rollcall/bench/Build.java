@@ -1,29 +1,41 @@
 package io.rollcall.bench;
 
+import io.rollcall.server.config.RenamedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A build of the gateway, with the class path and the JVM options that its own {@code scripts/run} uses.
+ * A compiled version of the gateway that can be benchmarked. The class path and the JVM options are the same ones that
+ * {@code scripts/run} uses in that version.
  *
- * @param name the label in the tables
+ * @param name the build's label in the result tables
+ * @param hasOriginalSettingNames whether the build predates the renaming of settings, and so expects the old names in
+ *     {@link RenamedSettings}
  */
-record Build(String name, String classPath, List<String> options) {
-    /** The name of the build in this checkout. */
+record Build(String name, String classPath, List<String> options, boolean hasOriginalSettingNames) {
+    /** The label that the result tables use for the gateway built from this checkout. */
     static final String GATEWAY = "gateway";
 
-    /** The name of the build to compare with. */
+    /** The label that the result tables use for the comparison gateway, which is built from another checkout. */
     static final String BASELINE = "baseline";
 
-    /** @throws IOException if the checkout has not been built */
+    private static final Pattern TOP_LEVEL_KEY = Pattern.compile("(?m)^[a-z-]+(?=:)");
+
+    /**
+     * Locates the built gateway in the given checkout.
+     *
+     * @throws IOException if the checkout has not been built
+     */
     static Build at(String name, Path checkout) throws IOException {
         Path server = checkout.toAbsolutePath().resolve("gateway-server");
-        // Up to commit e144776, the gateway was the module gateway-server, and its xDS server was named mesh.
+        // Up to commit e144776, the gateway's code was directly in gateway-server/, and the xDS module was named
+        // "mesh".
         boolean isOldLayout = Files.exists(server.resolve("jvm.options"));
         Path core = isOldLayout ? server : server.resolve("core");
         Path xds = server.resolve(isOldLayout ? "mesh" : "xds");
@@ -34,14 +46,42 @@ record Build(String name, String classPath, List<String> options) {
         if (archive.isPresent()) {
             options.add("-XX:SharedArchiveFile=" + archive.get());
         } else {
-            System.out.println("The " + name + " has no class-data archive, so it starts more slowly than usual.");
+            System.out.println("The " + name + " build has no class data sharing archive, so it starts more slowly.");
         }
-        return new Build(name, classPath, options);
+        boolean hasOriginalSettingNames =
+                !Files.exists(core.resolve("src/main/java/io/rollcall/server/config/RenamedSettings.java"));
+        return new Build(name, classPath, options, hasOriginalSettingNames);
+    }
+
+    /**
+     * Adapts a command-line argument to this build. If the build predates the renaming of settings, an option is
+     * converted to its old name. Any other argument is returned unchanged.
+     */
+    String translate(String argument) {
+        return hasOriginalSettingNames && argument.startsWith("--")
+                ? "--" + RenamedSettings.originalName(argument.substring(2))
+                : argument;
+    }
+
+    /**
+     * Returns a configuration file that this build can read. If the build expects the former setting names, writes a
+     * copy of {@code config} with those names. The copy is placed next to the original, because the file contains
+     * relative paths.
+     */
+    Path translate(Path config) throws IOException {
+        if (!hasOriginalSettingNames) {
+            return config;
+        }
+        String text = TOP_LEVEL_KEY
+                .matcher(Files.readString(config))
+                .replaceAll(key -> RenamedSettings.originalName(key.group()));
+        return Files.writeString(config.resolveSibling(name + ".yaml"), text);
     }
 
     private static String classPath(Path module) throws IOException {
         Path jar = find(module, "rollcall-.*(?<!-tests)\\.jar")
-                .orElseThrow(() -> new IOException(module + " has not been built. Run its scripts/run once."));
+                .orElseThrow(() -> new IOException(
+                        module + " has not been built. Run scripts/run once in that checkout to build it."));
         return jar + ":" + module.resolve("target/lib") + "/*";
     }
 

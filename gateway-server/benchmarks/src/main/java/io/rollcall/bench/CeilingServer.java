@@ -26,11 +26,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What no gRPC server in Java on this transport can beat: mutual TLS, no executor, and an answer that is ready. No token,
- * no namespace, no registry.
+ * A minimal gRPC server that shows the best performance (the "ceiling") that any Java server can reach with the
+ * gateway's network stack. This server uses mutual TLS, a direct executor and precomputed replies. Unlike the gateway,
+ * it verifies no tokens and stores no state.
  *
- * <p>A unary method answers with bytes without meaning, a streaming one with each message it gets. {@link #PUBLISH} also
- * sends its request to every open {@link #WATCH}.
+ * <p>Unary methods reply with filler bytes, and streaming methods echo each message. In addition, each request to the
+ * {@link #PUBLISH} method is forwarded to every open {@link #WATCH} stream.
  */
 final class CeilingServer {
     static final String NAME = "ceiling";
@@ -42,10 +43,15 @@ final class CeilingServer {
 
     private CeilingServer() {}
 
-    /** @param arguments the directory of certificates, and the length of the unary replies in bytes */
+    /**
+     * Runs the server until the process is killed.
+     *
+     * @param arguments the certificate directory, and the length of unary replies in bytes
+     */
     public static void main(String[] arguments) throws Exception {
-        // The gateway's own tuning, so that a ratio shows only what the gateway adds.
-        NettyDiagnostics.turnOff();
+        // Tune Netty exactly as the gateway does, so that comparing the two servers shows only the cost of the
+        // gateway's own code.
+        NettyDiagnostics.disable();
         DirectMemory.limit();
         var loops = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(), EpollIoHandler.newFactory());
@@ -66,26 +72,26 @@ final class CeilingServer {
                 .directExecutor()
                 .sslContext(tls)
                 .maxConcurrentCallsPerConnection(1024)
-                .fallbackHandlerRegistry(new Methods(new byte[Integer.parseInt(arguments[1])]))
+                .fallbackHandlerRegistry(new CatchAllRegistry(new byte[Integer.parseInt(arguments[1])]))
                 .build()
                 .start();
         System.out.println(READY + server.getPort());
         server.awaitTermination();
     }
 
-    /** Serves whatever method is called. */
-    private static final class Methods extends HandlerRegistry {
-        private final Map<String, ServerMethodDefinition<?, ?>> known = new ConcurrentHashMap<>();
+    /** A registry that accepts any gRPC method name, and creates the method's handler on first use. */
+    private static final class CatchAllRegistry extends HandlerRegistry {
+        private final Map<String, ServerMethodDefinition<?, ?>> definitions = new ConcurrentHashMap<>();
         private final FanOut watches = new FanOut();
         private final byte[] reply;
 
-        Methods(byte[] reply) {
+        CatchAllRegistry(byte[] reply) {
             this.reply = reply;
         }
 
         @Override
         public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
-            return known.computeIfAbsent(name, this::define);
+            return definitions.computeIfAbsent(name, this::define);
         }
 
         private ServerMethodDefinition<?, ?> define(String name) {
@@ -96,30 +102,30 @@ final class CeilingServer {
         private ServerCallHandler<byte[], byte[]> handler(String name) {
             return switch (name) {
                 case WATCH -> (call, headers) -> watches.add(call);
-                case PUBLISH -> (call, headers) -> new Constant(call, reply, watches::send);
+                case PUBLISH -> (call, headers) -> new FixedReplyListener(call, reply, watches::send);
                 default ->
-                    RawMethod.streams(name)
-                            ? (call, headers) -> new Echo(call)
-                            : (call, headers) -> new Constant(call, reply, request -> {});
+                    RawMethod.isStreaming(name)
+                            ? (call, headers) -> new EchoListener(call)
+                            : (call, headers) -> new FixedReplyListener(call, reply, request -> {});
             };
         }
     }
 
-    private static final class Constant extends ServerCall.Listener<byte[]> {
+    private static final class FixedReplyListener extends ServerCall.Listener<byte[]> {
         private final ServerCall<byte[], byte[]> call;
         private final byte[] reply;
-        private final Consumer<byte[]> effect;
+        private final Consumer<byte[]> onRequest;
 
-        Constant(ServerCall<byte[], byte[]> call, byte[] reply, Consumer<byte[]> effect) {
+        FixedReplyListener(ServerCall<byte[], byte[]> call, byte[] reply, Consumer<byte[]> onRequest) {
             this.call = call;
             this.reply = reply;
-            this.effect = effect;
+            this.onRequest = onRequest;
             call.request(2);
         }
 
         @Override
         public void onMessage(byte[] request) {
-            effect.accept(request);
+            onRequest.accept(request);
         }
 
         @Override
@@ -130,10 +136,10 @@ final class CeilingServer {
         }
     }
 
-    private static final class Echo extends ServerCall.Listener<byte[]> {
+    private static final class EchoListener extends ServerCall.Listener<byte[]> {
         private final ServerCall<byte[], byte[]> call;
 
-        Echo(ServerCall<byte[], byte[]> call) {
+        EchoListener(ServerCall<byte[], byte[]> call) {
             this.call = call;
             call.sendHeaders(new Metadata());
             call.request(WINDOW);

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Opens connections of nodes, with the credentials from {@code scripts/dev-certs}. */
+/** Opens gRPC channels for nodes, using the credentials written by {@code scripts/dev-certs}. */
 final class Channels {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -28,7 +28,10 @@ final class Channels {
                 .build();
     }
 
-    /** A connection with the certificate alone: etcd refuses an {@code authorization} that it has not issued. */
+    /**
+     * Opens a channel that presents the client certificate but sends no bearer token. Use such a channel for etcd,
+     * because etcd rejects tokens that it did not issue.
+     */
     static ManagedChannel openWithoutToken(Path certs, String namespace, int node, int port) throws IOException {
         return builder(credentials(certs, namespace, node), certs, port).build();
     }
@@ -44,7 +47,7 @@ final class Channels {
                         .keyManager(
                                 credentials.resolve("cert.pem").toFile(),
                                 credentials.resolve("key.pem").toFile())
-                        .keyStoreType("JKS") // PKCS12 takes 10,000 rounds
+                        .keyStoreType("JKS") // JKS loads faster than PKCS12, whose key derivation is slow.
                         .build());
     }
 }

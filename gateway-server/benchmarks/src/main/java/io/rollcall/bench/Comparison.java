@@ -9,28 +9,33 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Figures of several servers, measured in turn and in alternating order: what disturbs the machine disturbs all of them,
- * and the ratios of a round stay.
+ * Compares several servers over several rounds. Each round measures the servers one after another, in the reverse order
+ * of the previous round. Background noise on the machine therefore affects all servers about equally, and the ratios
+ * between their results remain stable.
  */
 final class Comparison {
     static final int ROUNDS = 6;
 
-    /** The end of a table's title. */
-    static final String MEDIANS = "; medians of " + ROUNDS + " rounds, ratios with their range";
+    /** A suffix for a table's title that explains how the values were aggregated. */
+    static final String TITLE_SUFFIX =
+            " (medians of " + ROUNDS + " rounds; each ratio is followed by its range over those rounds)";
 
-    private final Map<String, List<Double>> figures = new HashMap<>();
+    private final Map<String, List<Double>> samples = new HashMap<>();
 
-    /** A figure of one server. */
-    interface Figure {
+    /** Measures one value on one server. */
+    interface Measurement {
         double measure() throws Exception;
     }
 
-    /** Measures each server once per round, and reverses the order after each round. */
-    static Comparison of(Map<String, Figure> servers) throws Exception {
+    /**
+     * Measures each server once per round. The order of the servers is reversed after each round, so that no server
+     * always goes first.
+     */
+    static Comparison of(Map<String, Measurement> servers) throws Exception {
         Comparison comparison = new Comparison();
-        List<Map.Entry<String, Figure>> order = new ArrayList<>(servers.entrySet());
+        List<Map.Entry<String, Measurement>> order = new ArrayList<>(servers.entrySet());
         for (int round = 0; round < ROUNDS; round++) {
-            for (Map.Entry<String, Figure> server : order) {
+            for (Map.Entry<String, Measurement> server : order) {
                 comparison.add(server.getKey(), server.getValue().measure());
             }
             Collections.reverse(order);
@@ -38,35 +43,44 @@ final class Comparison {
         return comparison;
     }
 
-    /** Adds a figure that was measured together with another one. */
-    void add(String server, double figure) {
-        figures.computeIfAbsent(server, name -> new ArrayList<>()).add(figure);
+    /**
+     * Records one sample for a server. Benchmarks call this directly to collect a second metric, such as CPU time,
+     * during a measurement.
+     */
+    void add(String server, double sample) {
+        samples.computeIfAbsent(server, name -> new ArrayList<>()).add(sample);
     }
 
     double median(String server) {
-        return middle(figuresOf(server));
+        return medianOf(samplesOf(server));
     }
 
-    /** Returns the ratio of the gateway to another server, or an empty cell for the gateway's own row. */
-    String gatewayTo(String server) {
+    /**
+     * Returns the ratio of the gateway's results to the given server's results, or an empty string if the given server
+     * is the gateway itself.
+     */
+    String gatewayRatio(String server) {
         return server.equals(Build.GATEWAY) ? "" : ratio(Build.GATEWAY, server);
     }
 
-    /** Divides the figures round by round, and returns the median and the range, such as {@code 1.03 (0.89–1.29)}. */
+    /**
+     * Divides the result of {@code server} by the result of {@code other} for each round. Returns the median of these
+     * ratios, followed by their minimum and maximum, for example {@code 1.03 (0.89–1.29)}.
+     */
     String ratio(String server, String other) {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            ratios.add(figuresOf(server).get(round) / figuresOf(other).get(round));
+            ratios.add(samplesOf(server).get(round) / samplesOf(other).get(round));
         }
         return String.format(
-                Locale.ROOT, "%.2f (%.2f–%.2f)", middle(ratios), Collections.min(ratios), Collections.max(ratios));
+                Locale.ROOT, "%.2f (%.2f–%.2f)", medianOf(ratios), Collections.min(ratios), Collections.max(ratios));
     }
 
-    private List<Double> figuresOf(String server) {
-        return Objects.requireNonNull(figures.get(server), server);
+    private List<Double> samplesOf(String server) {
+        return Objects.requireNonNull(samples.get(server), server);
     }
 
-    private static double middle(List<Double> values) {
+    private static double medianOf(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }

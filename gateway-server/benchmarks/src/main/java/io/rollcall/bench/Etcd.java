@@ -19,21 +19,24 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Registers a node in etcd as its users do: a lease, and a key that ends with it. The server is Debian's, one member, with
- * TLS and client certificates, and flushes each change to the disk as it always does.
+ * Runs an etcd server for comparison with the gateway. Nodes are registered the way etcd users typically do it: each
+ * node gets a lease, and a key that is attached to that lease.
+ *
+ * <p>The server is Debian's etcd build. It runs as a single member with TLS and client certificates, and by default
+ * syncs every change to disk.
  */
-final class Etcd implements Registrations.Registering {
-    /** The name of the program, and its label in the tables. */
+final class Etcd implements RegistrationBenchmark.Registrar {
+    /** The name of the etcd executable, which is also etcd's label in the result tables. */
     static final String NAME = "etcd";
 
     static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
 
-    /** Of a gateway's keys. */
+    /** The prefix of the gateway's keys in etcd. */
     static final String PREFIX = "/rollcall/";
 
     private static final int TTL_SECONDS = 600;
     private static final String KEYS = Nodes.NAMESPACE + "/";
-    private static final String KEYS_END = Nodes.NAMESPACE + "0"; // the character after the slash
+    private static final String KEYS_END = Nodes.NAMESPACE + "0"; // exclusive range end: '0' follows '/' in ASCII
 
     static boolean isInstalled() {
         String path = System.getenv().getOrDefault("PATH", "");
@@ -69,10 +72,14 @@ final class Etcd implements Registrations.Registering {
                 port);
     }
 
-    /** Returns the options of a gateway cluster on etcd. A second gateway gets no share of the slots for six minutes. */
-    static List<String> asSharedStore(Path certs, int port) {
+    /**
+     * Returns the command-line options for a gateway that uses etcd as its store. The options set a long etcd lease
+     * TTL. With this TTL, gateways wait six minutes before they rebalance namespaces, so the first gateway keeps all
+     * namespaces even after a second gateway has started.
+     */
+    static List<String> gatewayClusterOptions(Path certs, int port) {
         EtcdAddress address = address(certs, port);
-        List<String> options = new ArrayList<>(Nodes.MAY_BE_SILENT);
+        List<String> options = new ArrayList<>(Nodes.LONG_TIMEOUTS);
         options.addAll(List.of(
                 "--store=etcd",
                 "--etcd-endpoints=" + address.members().get(0),
@@ -80,7 +87,7 @@ final class Etcd implements Registrations.Registering {
                 "--etcd-ca=" + address.ca().orElseThrow(),
                 "--etcd-certificate=" + address.certificate().orElseThrow(),
                 "--etcd-key=" + address.key().orElseThrow(),
-                "--cluster-lease=1m",
+                "--cluster-lease-ttl=1m",
                 "--peer-port=0"));
         return options;
     }
@@ -95,7 +102,7 @@ final class Etcd implements Registrations.Registering {
                 Optional.empty());
     }
 
-    /** Registers a node, and returns its lease. */
+    /** Registers a node in etcd. Returns a future that completes with the node's lease ID. */
     @Override
     public ListenableFuture<Long> register(ManagedChannel channel, int node) {
         RegisterNodeRequest registration = Nodes.registration(node).build();
@@ -121,12 +128,16 @@ final class Etcd implements Registrations.Registering {
         return connection -> EtcdCalls.keepAlive(Objects.requireNonNull(Futures.getUnchecked(leases.get(connection))));
     }
 
-    /** @param lease with which the node's key ends; 0: none */
+    /**
+     * Stores a node's registration in etcd, under a key that contains the node's ID.
+     *
+     * @param lease the lease to attach the key to, or 0 for none
+     */
     static ListenableFuture<byte[]> put(ManagedChannel channel, RegisterNodeRequest registration, long lease) {
         return EtcdCalls.put(channel, KEYS + registration.getNodeId(), registration.toByteString(), lease);
     }
 
-    /** Follows the keys of all nodes. */
+    /** Watches the keys of all nodes. */
     static void watch(ManagedChannel channel, StreamObserver<byte[]> watcher) {
         EtcdCalls.watch(channel, KEYS, KEYS_END, watcher);
     }

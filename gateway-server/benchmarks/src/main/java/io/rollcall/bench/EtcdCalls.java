@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Calls etcd. Messages are written and read by hand, by the field numbers of etcd's {@code rpc.proto} and {@code
- * kv.proto} (version 3).
+ * A minimal etcd v3 client. Messages are encoded and decoded by hand, using the field numbers in etcd's
+ * {@code rpc.proto} and {@code kv.proto}.
  */
 final class EtcdCalls {
     private static final MethodDescriptor<byte[], byte[]> GRANT =
@@ -31,31 +31,32 @@ final class EtcdCalls {
 
     private EtcdCalls() {}
 
-    /** A part of a message. */
-    private interface Fields {
-        void write(CodedOutputStream to) throws IOException;
+    /** Writes the fields of a message. */
+    private interface FieldWriter {
+        void write(CodedOutputStream out) throws IOException;
     }
 
     static ListenableFuture<byte[]> grant(ManagedChannel channel, int ttlSeconds) {
-        return call(channel, GRANT, message(to -> to.writeInt64(1, ttlSeconds)));
+        return call(channel, GRANT, message(out -> out.writeInt64(1, ttlSeconds)));
     }
 
-    /** Returns the request that keeps a lease alive. */
+    /** Returns an encoded LeaseKeepAlive request for the given lease ID. */
     static byte[] keepAlive(long lease) {
-        return message(to -> to.writeInt64(1, lease));
+        return message(out -> out.writeInt64(1, lease));
     }
 
-    /** Returns the lease in the answer to a grant. */
+    /** Returns the lease ID from a LeaseGrant response. */
     static long leaseOf(byte[] granted) throws IOException {
-        return number(granted, 2).orElseThrow(() -> new IOException("etcd granted no lease"));
+        return int64Field(granted, 2)
+                .orElseThrow(() -> new IOException("etcd's LeaseGrant response contains no lease ID"));
     }
 
-    /** Returns whether the reply to a keep-alive has a TTL, which means that the lease still exists. */
+    /** Returns whether a LeaseKeepAlive response has a positive TTL, which means that the lease still exists. */
     static boolean isRenewed(byte[] reply) throws IOException {
-        return number(reply, 3).orElse(0) > 0;
+        return int64Field(reply, 3).orElse(0) > 0;
     }
 
-    private static OptionalLong number(byte[] message, int field) throws IOException {
+    private static OptionalLong int64Field(byte[] message, int field) throws IOException {
         CodedInputStream fields = CodedInputStream.newInstance(message);
         for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
             if (WireFormat.getTagFieldNumber(tag) == field) {
@@ -66,31 +67,35 @@ final class EtcdCalls {
         return OptionalLong.empty();
     }
 
-    /** @param lease 0: none */
+    /**
+     * Writes a key with etcd's Put call.
+     *
+     * @param lease the lease to attach the key to, or 0 for none
+     */
     static ListenableFuture<byte[]> put(ManagedChannel channel, String key, ByteString value, long lease) {
-        return call(channel, PUT, message(to -> {
-            to.writeString(1, key);
-            to.writeBytes(2, value);
-            to.writeInt64(3, lease);
+        return call(channel, PUT, message(out -> {
+            out.writeString(1, key);
+            out.writeBytes(2, value);
+            out.writeInt64(3, lease);
         }));
     }
 
-    /** Follows the keys from {@code first} to before {@code end}. */
+    /** Watches the keys from {@code first} (inclusive) to {@code end} (exclusive). */
     static void watch(ManagedChannel channel, String first, String end, StreamObserver<byte[]> watcher) {
-        byte[] range = message(to -> {
-            to.writeString(1, first);
-            to.writeString(2, end);
+        byte[] range = message(out -> {
+            out.writeString(1, first);
+            out.writeString(2, end);
         });
         ClientCalls.asyncBidiStreamingCall(channel.newCall(WATCH, CallOptions.DEFAULT), watcher)
-                .onNext(message(to -> to.writeByteArray(1, range)));
+                .onNext(message(out -> out.writeByteArray(1, range)));
     }
 
-    /** Returns the new values of the keys that have changed according to a message to a watcher. */
+    /** Returns the new values of the changed keys in a watch response. */
     static List<ByteString> changedValues(byte[] message) throws IOException {
         List<ByteString> values = new ArrayList<>();
-        for (ByteString event : RawMethod.parts(ByteString.copyFrom(message), 11)) {
-            for (ByteString keyValue : RawMethod.parts(event, 2)) {
-                values.addAll(RawMethod.parts(keyValue, 5));
+        for (ByteString event : RawMethod.fieldValues(ByteString.copyFrom(message), 11)) {
+            for (ByteString keyValue : RawMethod.fieldValues(event, 2)) {
+                values.addAll(RawMethod.fieldValues(keyValue, 5));
             }
         }
         return values;
@@ -102,14 +107,14 @@ final class EtcdCalls {
                 channel.newCall(method, CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor())), request);
     }
 
-    private static byte[] message(Fields fields) {
+    private static byte[] message(FieldWriter fields) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream to = CodedOutputStream.newInstance(bytes);
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
-            fields.write(to);
-            to.flush();
+            fields.write(out);
+            out.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("a buffer in memory cannot fail", e);
+            throw new UncheckedIOException("unexpected failure while writing to an in-memory buffer", e);
         }
         return bytes.toByteArray();
     }

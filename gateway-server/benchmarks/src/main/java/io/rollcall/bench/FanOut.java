@@ -5,11 +5,11 @@ import io.grpc.ServerCall;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Streams that all get the same messages. */
+/** Broadcasts messages to a set of streams. */
 final class FanOut {
     private final Set<ServerCall<byte[], byte[]>> streams = new HashSet<>();
 
-    /** Adds a stream, until its client or connection ends it. */
+    /** Adds a stream. It is removed when the client cancels it or the connection closes. */
     synchronized ServerCall.Listener<byte[]> add(ServerCall<byte[], byte[]> stream) {
         stream.sendHeaders(new Metadata());
         stream.request(1);
@@ -26,7 +26,7 @@ final class FanOut {
         streams.remove(stream);
     }
 
-    /** Sends a message to all of them; one at a time, since a call is not for two threads at once. */
+    /** Sends a message to every stream. This method is synchronized because {@code ServerCall} is not thread-safe. */
     synchronized void send(byte[] message) {
         for (ServerCall<byte[], byte[]> stream : streams) {
             stream.sendMessage(message);

@@ -15,22 +15,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Simulates a flooding tenant in a separate process: 64 connections, each with 16 concurrent lists and
- * registrations, which are repeated immediately whatever the reply. Prints the number of replies.
+ * A program that floods the gateway with requests, as a misbehaving tenant would. It opens 64 connections, and keeps 16
+ * calls (GetNodes or RegisterNode) in flight on each. A new call starts as soon as an earlier call succeeds or fails.
+ * On exit, the program prints the number of replies.
  */
 final class Flooder {
     private static final int CONNECTIONS = 64;
-    private static final int AT_ONCE = 16;
+    private static final int IN_FLIGHT = 16;
 
-    private final long end;
-    private final AtomicLong answers = new AtomicLong();
-    private final AtomicLong incarnations = new AtomicLong(System.nanoTime()); // other ones than of the flood before
+    private final long endNanos;
+    private final AtomicLong replies = new AtomicLong();
+    // Generates session ids (incarnations). Starting from the clock keeps them unique across runs.
+    private final AtomicLong incarnations = new AtomicLong(System.nanoTime());
 
     private Flooder(Duration time) {
-        this.end = System.nanoTime() + time.toNanos();
+        this.endNanos = System.nanoTime() + time.toNanos();
     }
 
-    /** @param arguments the directory of certificates, the gateway's port, and the duration in seconds */
+    /**
+     * Floods the gateway with calls, and then prints the number of replies received.
+     *
+     * @param arguments the certificate directory, the gateway's port, and the duration in seconds
+     */
     public static void main(String[] arguments) throws Exception {
         List<ManagedChannel> channels = new ArrayList<>();
         for (int node = 1; node <= CONNECTIONS; node++) {
@@ -38,23 +44,26 @@ final class Flooder {
         }
         Flooder flooder = new Flooder(Duration.ofSeconds(Long.parseLong(arguments[2])));
         for (int node = 1; node <= CONNECTIONS; node++) {
-            for (int turn = 0; turn < AT_ONCE; turn++) {
-                flooder.call(GatewayServiceGrpc.newFutureStub(channels.get(node - 1)), node, turn);
+            for (int callIndex = 0; callIndex < IN_FLIGHT; callIndex++) {
+                flooder.call(GatewayServiceGrpc.newFutureStub(channels.get(node - 1)), node, callIndex);
             }
         }
-        Thread.sleep(Math.max(0, TimeUnit.NANOSECONDS.toMillis(flooder.end - System.nanoTime())));
+        Thread.sleep(Math.max(0, TimeUnit.NANOSECONDS.toMillis(flooder.endNanos - System.nanoTime())));
         for (ManagedChannel channel : channels) {
             channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         }
-        System.out.println(flooder.answers.get());
+        System.out.println(flooder.replies.get());
     }
 
-    /** Lists or registers, in turn, until the flood is over. */
-    private void call(GatewayServiceFutureStub stub, int node, int turn) {
-        if (System.nanoTime() - end > 0) {
+    /**
+     * Starts a chain of calls. Each call starts when the previous call completes, until the time is up. The calls
+     * alternate between GetNodes and RegisterNode.
+     */
+    private void call(GatewayServiceFutureStub stub, int node, int callIndex) {
+        if (System.nanoTime() - endNanos > 0) {
             return;
         }
-        ListenableFuture<?> call = turn % 2 == 0
+        ListenableFuture<?> call = callIndex % 2 == 0
                 ? stub.getNodes(GetNodesRequest.getDefaultInstance())
                 : stub.registerNode(RegisterNodeRequest.newBuilder()
                         .setNodeId(node)
@@ -64,8 +73,8 @@ final class Flooder {
                         .build());
         call.addListener(
                 () -> {
-                    answers.incrementAndGet();
-                    call(stub, node, turn + 1);
+                    replies.incrementAndGet();
+                    call(stub, node, callIndex + 1);
                 },
                 MoreExecutors.directExecutor());
     }

@@ -17,62 +17,67 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a method over some connections, one node each, until it is closed. The connections stay open.
+ * Generates load by calling one gRPC method on several connections, with one connection per node. The calls continue
+ * until this object is closed. Closing this object does not close the connections.
  *
- * <p>Messages are encoded before, and replies are not read: client and server share the processors.
+ * <p>Requests are encoded in advance and replies are not parsed, because the client shares the CPU with the server.
  */
 final class Load implements AutoCloseable {
     private static final long TICK_MILLIS = 10;
     private static final Duration RAMP_UP = Duration.ofMillis(300);
-    private static final Duration TIME = Duration.ofMillis(1_500);
+    private static final Duration MEASUREMENT_TIME = Duration.ofMillis(1_500);
 
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder replyCount = new LongAdder();
     private final AtomicReference<@Nullable Status> failure = new AtomicReference<>();
-    private final @Nullable ScheduledExecutorService pace;
-    private volatile boolean isOver;
-    private int turn;
+    private final @Nullable ScheduledExecutorService scheduler;
+    private volatile boolean isClosed;
+    private int nextConnection;
 
-    private Load(@Nullable ScheduledExecutorService pace) {
-        this.pace = pace;
+    private Load(@Nullable ScheduledExecutorService scheduler) {
+        this.scheduler = scheduler;
     }
 
-    /** What a node sends. */
+    /** Supplies the encoded request for each connection. */
     interface Requests {
-        /** @param connection from 0 */
+        /** Returns the encoded request to send on the connection with the given zero-based index. */
         byte[] of(int connection);
     }
 
     /**
-     * A closed loop: on each connection {@code inFlight} calls, of which each begins when one before is answered. A
-     * streaming method has one call for each connection, with as many messages in flight.
+     * Starts a closed-loop load that keeps {@code inFlight} calls open on each connection, starting a new call whenever
+     * one completes. For a streaming method, each connection has one stream with {@code inFlight} outstanding messages.
      */
     static Load closedLoop(List<ManagedChannel> channels, String method, Requests requests, int inFlight) {
         Load load = new Load(null);
-        MethodDescriptor<byte[], Integer> called = RawMethod.of(method, RawMethod.LENGTH);
+        MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
         for (int i = 0; i < channels.size(); i++) {
-            if (RawMethod.streams(method)) {
-                load.new Stream(channels.get(i), called, requests.of(i), inFlight).begin();
+            if (RawMethod.isStreaming(method)) {
+                load.new StreamCaller(channels.get(i), descriptor, requests.of(i), inFlight).start();
             } else {
                 for (int k = 0; k < inFlight; k++) {
-                    load.new Calls(channels.get(i), called, requests.of(i), true).call();
+                    load.new UnaryCaller(channels.get(i), descriptor, requests.of(i), true).call();
                 }
             }
         }
         return load;
     }
 
-    /** Calls at a fixed rate, the connections in turn, whatever the answers. A unary method. */
+    /**
+     * Starts an open-loop load that calls a unary method at a fixed rate, round-robin over the connections, without
+     * waiting for replies.
+     */
     static Load paced(List<ManagedChannel> channels, String method, Requests requests, int perSecond) {
-        ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
-        Load load = new Load(pace);
-        MethodDescriptor<byte[], Integer> called = RawMethod.of(method, RawMethod.LENGTH);
-        long inTick = Math.max(1, perSecond * TICK_MILLIS / 1000);
-        long period = TimeUnit.SECONDS.toMicros(1) * inTick / perSecond;
-        var unused = pace.scheduleAtFixedRate(
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+        Load load = new Load(scheduler);
+        MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
+        long callsPerTick = Math.max(1, perSecond * TICK_MILLIS / 1000);
+        long period = TimeUnit.SECONDS.toMicros(1) * callsPerTick / perSecond;
+        var unused = scheduler.scheduleAtFixedRate(
                 () -> {
-                    for (int i = 0; i < inTick; i++) {
-                        int connection = load.turn++ % channels.size();
-                        load.new Calls(channels.get(connection), called, requests.of(connection), false).call();
+                    for (int i = 0; i < callsPerTick; i++) {
+                        int connection = load.nextConnection++ % channels.size();
+                        load.new UnaryCaller(channels.get(connection), descriptor, requests.of(connection), false)
+                                .call();
                     }
                 },
                 0,
@@ -82,21 +87,21 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Returns the server's CPU time per reply in microseconds. The JIT compiler's time is excluded, because a server that
-     * runs for days pays it only once.
+     * Measures the server's CPU time per reply, in microseconds. Time spent in the JIT compiler is excluded, because
+     * compilation time is negligible for a long-running server.
      *
      * @throws IOException if a call failed
      */
     double cpuMicros(ServerProcess server) throws IOException, InterruptedException {
         run(RAMP_UP);
-        long replies = answered.sum();
+        long replies = replyCount.sum();
         long cpu = server.workMicros();
-        run(TIME);
-        return (double) (server.workMicros() - cpu) / (answered.sum() - replies);
+        run(MEASUREMENT_TIME);
+        return (double) (server.workMicros() - cpu) / (replyCount.sum() - replies);
     }
 
     /**
-     * Goes on for such a time.
+     * Lets the load run for the given time.
      *
      * @throws IOException if a call failed
      */
@@ -105,7 +110,7 @@ final class Load implements AutoCloseable {
         requireSuccess();
     }
 
-    /** @throws IOException if a call has failed */
+    /** Throws an {@link IOException} if any call has failed so far. */
     void requireSuccess() throws IOException {
         Status failed = failure.get();
         if (failed != null) {
@@ -115,30 +120,30 @@ final class Load implements AutoCloseable {
 
     @Override
     public void close() {
-        isOver = true;
-        if (pace != null) {
-            pace.shutdownNow();
+        isClosed = true;
+        if (scheduler != null) {
+            scheduler.shutdownNow();
         }
     }
 
-    private void end(Status status) {
-        if (!status.isOk() && !isOver) {
+    private void recordFailure(Status status) {
+        if (!status.isOk() && !isClosed) {
             failure.compareAndSet(null, status);
         }
     }
 
-    /** One call, or one after another. */
-    private final class Calls extends ClientCall.Listener<Integer> {
+    /** Makes a unary call, and optionally repeats it after each successful reply. */
+    private final class UnaryCaller extends ClientCall.Listener<Integer> {
         private final ManagedChannel channel;
         private final MethodDescriptor<byte[], Integer> method;
         private final byte[] request;
-        private final boolean again;
+        private final boolean repeat;
 
-        Calls(ManagedChannel channel, MethodDescriptor<byte[], Integer> method, byte[] request, boolean again) {
+        UnaryCaller(ManagedChannel channel, MethodDescriptor<byte[], Integer> method, byte[] request, boolean repeat) {
             this.channel = channel;
             this.method = method;
             this.request = request;
-            this.again = again;
+            this.repeat = repeat;
         }
 
         void call() {
@@ -151,45 +156,50 @@ final class Load implements AutoCloseable {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            end(status);
+            recordFailure(status);
             if (status.isOk()) {
-                answered.increment();
-                if (again && !isOver) {
+                replyCount.increment();
+                if (repeat && !isClosed) {
                     call();
                 }
             }
         }
     }
 
-    /** A stream, in which a message follows each answer. Only gRPC's callbacks send: a call is not thread-safe. */
-    private final class Stream extends ClientCall.Listener<Integer> {
+    /**
+     * A stream that sends a new message after each reply. {@code ClientCall} is not thread-safe, so messages are sent
+     * only from gRPC callbacks, which never run concurrently.
+     */
+    private final class StreamCaller extends ClientCall.Listener<Integer> {
         private final ClientCall<byte[], Integer> call;
         private final byte[] request;
-        private int first;
+        private int initialMessages;
 
-        Stream(ManagedChannel channel, MethodDescriptor<byte[], Integer> method, byte[] request, int inFlight) {
+        StreamCaller(ManagedChannel channel, MethodDescriptor<byte[], Integer> method, byte[] request, int inFlight) {
             this.request = request;
             this.call = channel.newCall(method, CallOptions.DEFAULT);
-            this.first = inFlight;
+            this.initialMessages = inFlight;
         }
 
-        void begin() {
-            int inFlight = first; // before the start: onReady may run at once, on another thread
+        void start() {
+            // Copy initialMessages before starting the call, because onReady() may immediately decrement that field on
+            // another thread.
+            int inFlight = initialMessages;
             call.start(this, new Metadata());
             call.request(inFlight);
         }
 
         @Override
         public void onReady() {
-            for (; first > 0; first--) {
+            for (; initialMessages > 0; initialMessages--) {
                 call.sendMessage(request);
             }
         }
 
         @Override
         public void onMessage(Integer length) {
-            answered.increment();
-            if (isOver) {
+            replyCount.increment();
+            if (isClosed) {
                 call.cancel("the measurement is over", null);
                 return;
             }
@@ -199,7 +209,7 @@ final class Load implements AutoCloseable {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            end(status);
+            recordFailure(status);
         }
     }
 }

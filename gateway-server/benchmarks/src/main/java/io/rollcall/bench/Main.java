@@ -23,10 +23,15 @@ public final class Main {
     private Main() {}
 
     /**
-     * Must run in the root of the checkout.
+     * Runs the selected benchmarks. The working directory must be the root of the checkout. The arguments are:
      *
-     * @param arguments the directory of certificates for bench:1-2000 and quiet:1-1, a directory for the servers' files,
-     *     the names of the benchmarks separated by commas, and optionally a built checkout to compare with
+     * <ol>
+     * <li>a directory with certificates for nodes 1 to 2000 of the namespace "bench", and for node 1 of the namespace
+     *     "quiet"
+     * <li>a scratch directory for the servers' files
+     * <li>a comma-separated list of benchmark names
+     * <li>optionally, the path of another checkout to compare with, which must already be built
+     * </ol>
      */
     public static void main(String[] arguments) {
         Program.run("bench: ", FAILED, () -> run(arguments));
@@ -34,17 +39,22 @@ public final class Main {
 
     private static void run(String[] arguments) throws Exception {
         if (arguments.length < 3) {
-            Program.end("bench: arguments are missing. Run scripts/bench instead.", BAD_ARGUMENTS);
+            Program.exit(
+                    "bench: arguments are missing. Start the benchmarks with scripts/bench, which supplies them.",
+                    BAD_ARGUMENTS);
         }
         List<Build> builds = new ArrayList<>(List.of(Build.at(Build.GATEWAY, Path.of(""))));
         if (arguments.length > 3) {
             builds.add(Build.at(Build.BASELINE, Path.of(arguments[3])));
         }
-        ((Logger) LoggerFactory.getLogger("io.rollcall")).setLevel(Level.WARN); // FilledStore runs the store here.
+        // PrefilledStore runs the gateway's store code in this process. Suppress its log output, which would be mixed
+        // with the results.
+        ((Logger) LoggerFactory.getLogger("io.rollcall")).setLevel(Level.WARN);
         TlsLibrary.require();
         SqliteLibrary.require();
         if (!Etcd.isInstalled()) {
-            System.out.println("etcd is not installed, so the comparisons with etcd and the failover are skipped.");
+            System.out.println(
+                    "etcd is not installed, so the etcd comparisons and the failover benchmark are skipped.");
         }
         for (String name : arguments[2].split(",", -1)) {
             System.out.printf(Locale.ROOT, "%n==> %s%n", name);
@@ -61,15 +71,15 @@ public final class Main {
 
     private static Table measure(String name, List<Build> builds, Path certs, Path scratch) throws Exception {
         return switch (name) {
-            case "heartbeats" -> new Heartbeats(builds, certs, scratch).measure();
-            case "lists" -> new Lists(builds, certs, scratch).measure();
-            case "registrations" -> new Registrations(builds, certs, scratch).measure();
-            case "watches" -> new Watches(builds, certs, scratch).measure();
-            case "starts" -> new Starts(builds, certs, scratch).measure();
-            case "restarts" -> new Restarts(builds, certs, scratch).measure();
-            case "memory" -> new Memory(builds, certs, scratch).measure();
-            case "failover" -> new Takeovers(builds.get(0), certs, scratch).measure();
-            case "floods" -> new Floods(builds, certs, scratch).measure();
+            case "heartbeats" -> new HeartbeatBenchmark(builds, certs, scratch).measure();
+            case "lists" -> new ListBenchmark(builds, certs, scratch).measure();
+            case "registrations" -> new RegistrationBenchmark(builds, certs, scratch).measure();
+            case "watches" -> new WatchBenchmark(builds, certs, scratch).measure();
+            case "starts" -> new StartupBenchmark(builds, certs, scratch).measure();
+            case "restarts" -> new RestartBenchmark(builds, certs, scratch).measure();
+            case "memory" -> new MemoryBenchmark(builds, certs, scratch).measure();
+            case "failover" -> new FailoverBenchmark(builds.get(0), certs, scratch).measure();
+            case "floods" -> new FloodBenchmark(builds, certs, scratch).measure();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
         };
     }

@@ -14,24 +14,30 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Nodes 1 to n of the namespace {@value #NAMESPACE}, each with its own connection and credentials. */
+/**
+ * A group of simulated nodes in the namespace {@value #NAMESPACE}, numbered from 1. Each node has its own connection
+ * and credentials.
+ */
 final class Nodes implements Closeable {
     static final String NAMESPACE = "bench";
 
-    /** As many as are registered, unless a benchmark says otherwise; twice as many have certificates. */
-    static final int MOST = 1_000;
+    /** The default number of registered nodes. {@code scripts/bench} issues certificates for twice this number. */
+    static final int DEFAULT_COUNT = 1_000;
 
-    /** The entry of a node's metadata that differs between nodes, and changes. */
+    /** The metadata key that the benchmarks update when they need to change a node. */
     static final String RACK = "rack";
 
-    /** Options of a gateway which suspects no node of them while it is measured, though most send no heartbeat. */
-    static final List<String> MAY_BE_SILENT = List.of("--node-timeout", "1d", "--heartbeat-interval", "1h");
+    /**
+     * Gateway options with long timeouts. Most benchmark nodes send no heartbeats, and without these options the
+     * gateway would suspect them of having failed.
+     */
+    static final List<String> LONG_TIMEOUTS = List.of("--node-timeout", "1d", "--heartbeat-interval", "1h");
 
-    /** Options of a gateway that does not limit the rates of changes and reads. */
-    static final List<String> UNLIMITED_RATES =
-            List.of("--quota-changes", "10000000", "--quota-member-changes", "10000000", "--quota-reads", "10000000");
+    /** Gateway options that effectively disable the write and read rate limits. */
+    static final List<String> UNLIMITED_RATES = List.of(
+            "--quota-write-rate", "10000000", "--quota-node-write-rate", "10000000", "--quota-read-rate", "10000000");
 
-    private static final int AT_ONCE = 32;
+    private static final int BATCH_SIZE = 32;
     private static final long INCARNATION = 1;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -40,22 +46,22 @@ final class Nodes implements Closeable {
         this(count, id -> Channels.open(certs, NAMESPACE, id, port));
     }
 
-    private Nodes(int count, Opening opening) throws IOException {
+    private Nodes(int count, ChannelFactory factory) throws IOException {
         for (int id = 1; id <= count; id++) {
-            channels.add(opening.open(id));
+            channels.add(factory.open(id));
         }
     }
 
-    /** Nodes that another server knows by their certificates. */
+    /** Returns nodes that present a certificate but send no token, as etcd requires. */
     static Nodes withoutTokens(Path certs, int port, int count) throws IOException {
         return new Nodes(count, id -> Channels.openWithoutToken(certs, NAMESPACE, id, port));
     }
 
-    private interface Opening {
+    private interface ChannelFactory {
         ManagedChannel open(int id) throws IOException;
     }
 
-    /** Returns the connections, that of node 1 first. */
+    /** Returns the channels in order of node ID. */
     List<ManagedChannel> channels() {
         return channels;
     }
@@ -64,22 +70,22 @@ final class Nodes implements Closeable {
         return GatewayServiceGrpc.newFutureStub(channels.get(node - 1));
     }
 
-    /** Registers all of them in a gateway. */
+    /** Registers all nodes with a gateway. */
     void register() throws IOException, InterruptedException {
         register((channel, id) ->
                 stub(id).registerNode(registration(id).setNodesLimit(0).build()));
     }
 
-    /** Registers all of them in some server. */
-    void register(Registrations.Registering how) throws IOException, InterruptedException {
-        List<Future<?>> open = new ArrayList<>();
+    /** Registers all nodes using the given registrar. */
+    void register(RegistrationBenchmark.Registrar registrar) throws IOException, InterruptedException {
+        List<Future<?>> pending = new ArrayList<>();
         for (int id = 1; id <= channels.size(); id++) {
-            open.add(how.register(channels.get(id - 1), id));
-            if (open.size() == AT_ONCE || id == channels.size()) {
-                for (Future<?> one : open) {
-                    await(one);
+            pending.add(registrar.register(channels.get(id - 1), id));
+            if (pending.size() == BATCH_SIZE || id == channels.size()) {
+                for (Future<?> reply : pending) {
+                    await(reply);
                 }
-                open.clear();
+                pending.clear();
             }
         }
     }
@@ -96,7 +102,10 @@ final class Nodes implements Closeable {
         return registration(id, "r" + id % 40);
     }
 
-    /** A node with two capabilities and three entries of metadata. */
+    /**
+     * Returns a registration request with two capabilities and three metadata entries. The {@link #RACK} entry is set
+     * to {@code rack}.
+     */
     static RegisterNodeRequest.Builder registration(int id, String rack) {
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(id)
@@ -111,15 +120,16 @@ final class Nodes implements Closeable {
     }
 
     /**
-     * Repeats the registration by {@link #register()}; the answer lists all other nodes.
+     * Returns an encoded request that repeats the registration made by {@link #register()}, but also requests the list
+     * of all other nodes in the reply.
      *
-     * @param connection from 0
+     * @param connection the zero-based index of the connection
      */
-    static byte[] repeated(int connection) {
+    static byte[] repeatedRegistration(int connection) {
         return registration(connection + 1).build().toByteArray();
     }
 
-    /** @param connection from 0 */
+    /** Returns an encoded heartbeat request for the node that uses the connection with the given zero-based index. */
     static byte[] heartbeat(int connection) {
         return HeartbeatRequest.newBuilder()
                 .setNodeId(connection + 1)

@@ -16,13 +16,16 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Methods whose messages are bytes: neither side of a measurement spends time on encoding. */
+/**
+ * Creates gRPC method descriptors for raw byte messages, so that neither client nor server spends time on
+ * serialization.
+ */
 final class RawMethod {
-    /** As they are. */
+    /** Passes message bytes through unchanged. */
     static final Marshaller<byte[]> BYTES = new Marshaller<>() {
         @Override
         public InputStream stream(byte[] value) {
-            return new Ready(value);
+            return new DrainableBytes(value);
         }
 
         @Override
@@ -35,11 +38,11 @@ final class RawMethod {
         }
     };
 
-    /** Only the length of a reply, which is not read. */
+    /** A marshaller that returns only the length of a reply, without reading its content. */
     static final Marshaller<Integer> LENGTH = new Marshaller<>() {
         @Override
         public InputStream stream(Integer value) {
-            throw new UnsupportedOperationException("a length is only received");
+            throw new UnsupportedOperationException("this marshaller can only parse replies");
         }
 
         @Override
@@ -54,9 +57,9 @@ final class RawMethod {
 
     private RawMethod() {}
 
-    /** Bytes that gRPC writes at once, as it does the gateway's kept encodings. */
-    private static final class Ready extends ByteArrayInputStream implements Drainable, KnownLength {
-        Ready(byte[] bytes) {
+    /** An input stream that gRPC can copy in a single write. The gateway sends its cached replies in the same way. */
+    private static final class DrainableBytes extends ByteArrayInputStream implements Drainable, KnownLength {
+        DrainableBytes(byte[] bytes) {
             super(bytes);
         }
 
@@ -69,30 +72,30 @@ final class RawMethod {
         }
     }
 
-    static boolean streams(String name) {
+    static boolean isStreaming(String name) {
         return name.endsWith("KeepAlive") || name.contains("/Watch");
     }
 
     static <R> MethodDescriptor<byte[], R> of(String name, Marshaller<R> replies) {
         return MethodDescriptor.<byte[], R>newBuilder()
-                .setType(streams(name) ? MethodType.BIDI_STREAMING : MethodType.UNARY)
+                .setType(isStreaming(name) ? MethodType.BIDI_STREAMING : MethodType.UNARY)
                 .setFullMethodName(name)
                 .setRequestMarshaller(BYTES)
                 .setResponseMarshaller(replies)
                 .build();
     }
 
-    /** Returns the values of a length-delimited field, unparsed. */
-    static List<ByteString> parts(ByteString message, int field) throws IOException {
-        List<ByteString> parts = new ArrayList<>();
+    /** Returns the raw bytes of each occurrence of a length-delimited field in a protobuf message. */
+    static List<ByteString> fieldValues(ByteString message, int field) throws IOException {
+        List<ByteString> values = new ArrayList<>();
         CodedInputStream fields = message.newCodedInput();
         for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
             if (WireFormat.getTagFieldNumber(tag) == field) {
-                parts.add(fields.readBytes());
+                values.add(fields.readBytes());
             } else {
                 fields.skipField(tag);
             }
         }
-        return parts;
+        return values;
     }
 }

@@ -20,22 +20,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * A server that is measured, in a process of its own: a gateway with development certificates, the {@link
- * CeilingServer}, or another one to compare with. Those in Java get the same JVM options. Closing it ends the process,
- * by its pid.
+ * A server under test that runs in its own process. It may be a gateway with development certificates, the minimal gRPC
+ * server ({@link CeilingServer}), or another server for comparison. All Java servers get the same JVM options. Closing
+ * this object terminates the process.
  */
 final class ServerProcess implements Closeable {
     static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-    private static final long CLOCK_TICKS = 100; // USER_HZ is 100 on Linux, regardless of the kernel's tick rate
+    // The unit of CPU time in /proc is 1/100 s (USER_HZ), regardless of the kernel's tick rate.
+    private static final long CLOCK_TICKS = 100;
 
-    /** The names of the JIT compiler's threads; Linux keeps 15 characters. */
+    /** Matches the names of the JIT compiler threads, which Linux truncates to 15 characters. */
     private static final Pattern COMPILER = Pattern.compile("C[12] CompilerThre");
 
     private final Process process;
     private final int port;
-    private final Duration untilReady;
+    private final Duration startupTime;
 
     /** Waits until a server is ready, and returns its port. */
     private interface Readiness {
@@ -48,7 +49,7 @@ final class ServerProcess implements Closeable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = readiness.await(process);
-        untilReady = Duration.ofNanos(System.nanoTime() - start);
+        startupTime = Duration.ofNanos(System.nanoTime() - start);
     }
 
     private static ServerProcess java(String ready, Build build, String main, List<String> arguments)
@@ -56,21 +57,22 @@ final class ServerProcess implements Closeable {
         List<String> command = new ArrayList<>();
         command.add(JAVA);
         command.addAll(build.options());
-        command.add("-XX:-UseDynamicNumberOfCompilerThreads"); // what a thread took is not known once it has ended
+        // Keep the compiler threads alive, because a thread's CPU time cannot be read after it terminates.
+        command.add("-XX:-UseDynamicNumberOfCompilerThreads");
         command.addAll(List.of("-cp", build.classPath(), main));
         command.addAll(arguments);
         return new ServerProcess(command, started -> awaitReady(started, ready));
     }
 
     /**
-     * Starts a build's gateway.
+     * Starts the gateway from the given build.
      *
-     * @param options in addition to the directories of its certificates and files
+     * @param options additional command-line options
      */
     static ServerProcess gateway(Build build, Path certs, Path dataDir, List<String> options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "--config",
-                certs.resolve("gateway.yaml").toString(),
+                build.translate(certs.resolve("gateway.yaml")).toString(),
                 "--data-dir",
                 dataDir.toString(),
                 "--port",
@@ -79,14 +81,14 @@ final class ServerProcess implements Closeable {
                 "0",
                 "--log-level",
                 "error"));
-        arguments.addAll(options);
+        options.forEach(option -> arguments.add(build.translate(option)));
         return java("Gateway ready: nodes localhost:", build, "io.rollcall.server.Main", arguments);
     }
 
     /**
-     * Starts a ceiling.
+     * Starts a {@link CeilingServer}.
      *
-     * @param replyBytes the length of its unary replies
+     * @param replyBytes the length of the server's unary replies
      */
     static ServerProcess ceiling(Path certs, int replyBytes) throws IOException {
         return java(
@@ -94,15 +96,16 @@ final class ServerProcess implements Closeable {
                 new Build(
                         CeilingServer.NAME,
                         System.getProperty("java.class.path"),
-                        List.of("@gateway-server/core/jvm.options")),
+                        List.of("@gateway-server/core/jvm.options"),
+                        false),
                 CeilingServer.class.getName(),
                 List.of(certs.toString(), Integer.toString(replyBytes)));
     }
 
     /**
-     * Starts any other server.
+     * Starts a server from an arbitrary command line.
      *
-     * @param port on which it accepts connections once it is ready
+     * @param port the port on which the server accepts connections after starting up
      */
     static ServerProcess of(List<String> command, int port) throws IOException {
         return new ServerProcess(command, started -> awaitPort(started, port));
@@ -123,17 +126,18 @@ final class ServerProcess implements Closeable {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
         }
-        throw new IOException("the server did not start (see above)");
+        throw new IOException("the server did not start (see its output above)");
     }
 
     private static int awaitReady(Process process, String ready) throws IOException {
-        BufferedReader output = process.inputReader(); // kept open: the process must not write to a closed pipe
+        // Leave the reader open, so that the server can keep writing to its standard output.
+        BufferedReader output = process.inputReader();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(ready)) {
                 return Integer.parseInt(line.substring(ready.length()).replaceFirst(",.*", ""));
             }
         }
-        throw new IOException("the server did not start (see above)");
+        throw new IOException("the server did not start (see its output above)");
     }
 
     int port() {
@@ -145,22 +149,22 @@ final class ServerProcess implements Closeable {
         return compilerMicros() > 0 ? forJvm : Duration.ofSeconds(2);
     }
 
-    /** Returns the time from the start of its JVM to its ready line. */
-    Duration untilReady() {
-        return untilReady;
+    /** Returns the time from launching the process until the server was ready. */
+    Duration startupTime() {
+        return startupTime;
     }
 
-    /** Returns the processor time of all its threads, in microseconds; resolution 10 ms. */
+    /** Returns the CPU time of all of the server's threads in microseconds, with a resolution of 10 ms. */
     long cpuMicros() throws IOException {
         return cpuMicros(proc());
     }
 
-    /** Returns its processor time without that of its JIT compiler, in microseconds. */
+    /** Returns the server's CPU time in microseconds, excluding the JIT compiler. */
     long workMicros() throws IOException {
         return cpuMicros() - compilerMicros();
     }
 
-    /** Returns the processor time that its JVM's compiler took; 0: it has none. */
+    /** Returns the CPU time of the JIT compiler threads in microseconds, or 0 if the server is not a JVM. */
     private long compilerMicros() throws IOException {
         long micros = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(proc().resolve("task"))) {
@@ -170,8 +174,9 @@ final class ServerProcess implements Closeable {
                             .lookingAt()) {
                         micros += cpuMicros(thread);
                     }
-                } catch (IOException ended) {
-                    // It is no compiler's: those stay.
+                } catch (IOException terminated) {
+                    // The thread terminated after it was listed. The thread can be ignored, because only compiler
+                    // threads are counted here, and compiler threads never terminate.
                 }
             }
         }
@@ -182,14 +187,14 @@ final class ServerProcess implements Closeable {
         return Path.of("/proc/" + process.pid());
     }
 
-    /** @param directory of a process or a thread */
+    /** Reads the CPU time of a process or thread from its {@code /proc} directory, and returns it in microseconds. */
     private static long cpuMicros(Path directory) throws IOException {
         String stat = Files.readString(directory.resolve("stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * 1_000_000 / CLOCK_TICKS;
     }
 
-    /** Returns its resident memory in MiB. */
+    /** Returns the server's resident memory in MiB. */
     double residentMebibytes() throws IOException {
         return Files.readAllLines(proc().resolve("status")).stream()
                 .filter(line -> line.startsWith("VmRSS:"))
@@ -198,9 +203,10 @@ final class ServerProcess implements Closeable {
                 .orElseThrow(() -> new IOException("the server has exited"));
     }
 
-    /** Returns the bytes of its heap that are in use after full collections. */
+    /** Returns the number of heap bytes that are in use after full garbage collections. */
     long liveHeapBytes() throws IOException {
-        // What has a finalizer, such as a closed connection's TLS engine, goes with the collection after that.
+        // Run the garbage collector twice. Objects with finalizers, such as the TLS engines of closed connections,
+        // survive the first collection.
         jcmd("GC.run");
         jcmd("GC.run");
         return jcmd("GC.class_histogram")
@@ -209,10 +215,10 @@ final class ServerProcess implements Closeable {
                 .map(line -> line.trim().split("\\s+", -1))
                 .mapToLong(fields -> Long.parseLong(fields[2]))
                 .findFirst()
-                .orElseThrow(() -> new IOException("jcmd gave no histogram (see above)"));
+                .orElseThrow(() -> new IOException("jcmd printed no histogram (see its output above)"));
     }
 
-    /** Returns what jcmd prints, once it has ended. */
+    /** Runs a jcmd command against the server and returns its output. */
     private String jcmd(String command) throws IOException {
         Process jcmd = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
@@ -225,7 +231,7 @@ final class ServerProcess implements Closeable {
         }
     }
 
-    /** Ends the process as a crash does (kill -9), and waits for its end. */
+    /** Simulates a crash with kill -9, and waits for the process to exit. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
@@ -236,7 +242,7 @@ final class ServerProcess implements Closeable {
         try {
             if (!process.waitFor(60, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IOException("the server did not end within a minute");
+                throw new IOException("the server did not exit within a minute");
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();

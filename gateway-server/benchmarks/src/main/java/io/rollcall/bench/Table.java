@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats figures in columns of the required width. */
+/** Formats benchmark results as a text table with aligned columns. */
 final class Table {
     private final String title;
     private final List<List<String>> rows = new ArrayList<>();
@@ -15,7 +15,7 @@ final class Table {
         rows.add(List.of(columns));
     }
 
-    /** Adds a row; missing cells at its end are empty. */
+    /** Adds a row. Missing trailing cells are left empty. */
     Table row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {

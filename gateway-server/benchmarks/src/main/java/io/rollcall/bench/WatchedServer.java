@@ -10,38 +10,47 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A server with an audience that follows its changes: measures what a delivery costs, and how late it comes. */
+/** A server together with the clients that watch it. Measures the CPU time and latency of delivering changes. */
 final class WatchedServer implements Closeable {
     private static final int PUBLISHERS = 64;
     private static final Duration RAMP_UP = Duration.ofMillis(500);
 
     private final ServerProcess server;
     private final Nodes nodes;
-    private final Watching how;
-    private final Audience audience;
-    private final Deliveries deliveries = new Deliveries();
+    private final WatchClient client;
+    private final Workload workload;
+    private final DeliveryRecorder deliveries = new DeliveryRecorder();
     private double p99Millis;
 
-    /** @param nodes as many as the audience's connections */
-    WatchedServer(ServerProcess server, Nodes nodes, Watching how, Audience audience) {
+    /**
+     * @param nodes the simulated nodes that act as watchers and publishers; there must be {@link Workload#connections}
+     *     of them
+     */
+    WatchedServer(ServerProcess server, Nodes nodes, WatchClient client, Workload workload) {
         this.server = server;
         this.nodes = nodes;
-        this.how = how;
-        this.audience = audience;
+        this.client = client;
+        this.workload = workload;
     }
 
-    /** Publishes and follows changes in some server. */
-    interface Watching {
-        /** @return done when the server has acknowledged the node's registration with this rack */
+    /** Publishes and watches changes on one kind of server. */
+    interface WatchClient {
+        /**
+         * Registers the node with the given "rack" metadata value, and returns a future that completes when the server
+         * acknowledges the change.
+         */
         ListenableFuture<?> publish(ManagedChannel channel, int node, String rack);
 
-        /** Follows the changes from now on. */
-        void follow(ManagedChannel channel, Deliveries deliveries);
+        /** Starts watching for changes made from now on. */
+        void watch(ManagedChannel channel, DeliveryRecorder deliveries);
     }
 
-    /** How many watchers there are, each on its own connection, and how many changes a second each of them gets. */
-    record Audience(int watchers, int perSecond) {
-        /** Some nodes publish without watching. */
+    /** The size of a benchmark run: how many watchers there are, and how many changes each receives per second. */
+    record Workload(int watchers, int perSecond) {
+        /**
+         * Returns the number of connections needed. A watcher and a publisher can share a connection, so this is the
+         * number of watchers or the number of publishers, whichever is larger.
+         */
         int connections() {
             return Math.max(watchers, PUBLISHERS);
         }
@@ -53,14 +62,14 @@ final class WatchedServer implements Closeable {
 
     /** Opens the watches, and publishes changes to warm the server up. */
     void warmUp(Duration time) throws IOException, InterruptedException {
-        nodes.register((channel, node) -> how.publish(channel, node, Deliveries.now()));
-        for (ManagedChannel channel : nodes.channels().subList(0, audience.watchers)) {
-            how.follow(channel, deliveries);
+        nodes.register((channel, node) -> client.publish(channel, node, DeliveryRecorder.now()));
+        for (ManagedChannel channel : nodes.channels().subList(0, workload.watchers)) {
+            client.watch(channel, deliveries);
         }
         measure(server.warmUpTime(time));
     }
 
-    /** Returns the processor time of each delivery, in microseconds. */
+    /** Publishes changes for the given time, and returns the server's CPU time per delivery in microseconds. */
     double measure(Duration time) throws IOException, InterruptedException {
         ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
         try {
@@ -68,10 +77,10 @@ final class WatchedServer implements Closeable {
             var unused = publisher.scheduleAtFixedRate(
                     () -> publish(turn[0]++ % PUBLISHERS + 1),
                     0,
-                    TimeUnit.SECONDS.toMicros(1) / audience.perSecond,
+                    TimeUnit.SECONDS.toMicros(1) / workload.perSecond,
                     TimeUnit.MICROSECONDS);
             Thread.sleep(RAMP_UP.toMillis());
-            deliveries.forget();
+            deliveries.reset();
             long cpu = server.workMicros();
             Thread.sleep(time.toMillis());
             cpu = server.workMicros() - cpu;
@@ -83,13 +92,16 @@ final class WatchedServer implements Closeable {
         }
     }
 
-    /** Returns the 99th percentile of the last measurement: from the change's call to its delivery. */
+    /**
+     * Returns the 99th percentile of the time from publishing a change to its delivery, in milliseconds. Covers only
+     * the most recent measurement.
+     */
     double p99Millis() {
         return p99Millis;
     }
 
     private void publish(int node) {
-        var unused = how.publish(nodes.channels().get(node - 1), node, Deliveries.now());
+        var unused = client.publish(nodes.channels().get(node - 1), node, DeliveryRecorder.now());
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Benchmarks of the gateway, measured on the real process; see {@link io.rollcall.bench.Main}. */
+/** Benchmarks that run against a real gateway process. The entry point is {@link io.rollcall.bench.Main}. */
 @NullMarked
 package io.rollcall.bench;
 

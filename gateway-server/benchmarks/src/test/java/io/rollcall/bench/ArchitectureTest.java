@@ -7,13 +7,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Servers are measured from outside, in processes of their own, as their users meet them. */
+/** Checks that the benchmarks measure servers from the outside, as separate processes, the way users run them. */
 @AnalyzeClasses(packages = "io.rollcall.bench", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule onlyAStoreIsFilledFromInside = noClasses()
+    static final ArchRule onlyPrefilledStoreUsesRegistryInternals = noClasses()
             .that()
-            .doNotHaveSimpleName(FilledStore.class.getSimpleName())
+            .doNotHaveSimpleName(PrefilledStore.class.getSimpleName())
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.rollcall.server.registry..");

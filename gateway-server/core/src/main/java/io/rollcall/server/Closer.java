@@ -7,11 +7,11 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stack of the resources that were opened, which closes them in reverse order.
+ * A stack of open resources that are closed in the reverse order of their registration.
  *
  * <pre>
- *   register(directory)  register(audit)  register(store)
- *                                                        close(): store, audit, directory
+ *   order of registration:   directory, audit log, store
+ *   order of closing:        store, audit log, directory
  * </pre>
  *
  * Closes all resources even if some fail. Thread-safe.
@@ -20,7 +20,7 @@ final class Closer implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     /**
-     * Registers a resource, to be closed before everything that was registered earlier.
+     * Registers a resource to be closed. Resources are closed in reverse order of registration.
      *
      * @return the resource
      */
@@ -30,9 +30,11 @@ final class Closer implements AutoCloseable {
     }
 
     /**
-     * Closes all registered resources, each once.
+     * Closes each registered resource once.
      *
-     * @throws IOException or whatever the first failing resource threw; later failures are suppressed in it
+     * @throws IOException if a resource fails to close. The first failure is thrown, with any later failures attached
+     *     as suppressed exceptions. An unchecked exception is rethrown as is, without being wrapped in an
+     *     {@code IOException}.
      */
     @Override
     public synchronized void close() throws IOException {
@@ -41,7 +43,7 @@ final class Closer implements AutoCloseable {
             try {
                 opened.pop().close();
             } catch (Exception | Error e) {
-                OutOfMemory.endProcessIf(e);
+                OutOfMemory.exitIfOutOfMemory(e);
                 if (first == null) {
                     first = e;
                 } else if (first != e) {
@@ -62,16 +64,19 @@ final class Closer implements AutoCloseable {
         if (thrown != null) {
             throw thrown instanceof IOException io
                     ? io
-                    : new IOException("a resource cannot be closed: " + thrown, thrown);
+                    : new IOException("failed to close a resource: " + thrown, thrown);
         }
     }
 
-    /** Does the same as {@link #close} after a failure, to which it adds its own failures as suppressed. */
+    /**
+     * Closes all resources after an operation has failed with {@code failure}. If closing throws, that exception is
+     * added to {@code failure} as a suppressed exception.
+     */
     void closeAfter(Throwable failure) {
         try {
             close();
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             if (e != failure) {
                 failure.addSuppressed(e);
             }

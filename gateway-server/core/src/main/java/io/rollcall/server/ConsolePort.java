@@ -1,7 +1,7 @@
 package io.rollcall.server;
 
 import io.rollcall.adminui.AdminConsole;
-import io.rollcall.adminui.ConsoleReports.SharedStore;
+import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -13,25 +13,25 @@ import io.rollcall.server.console.OverviewConsole;
 import io.rollcall.server.console.QuotaUsage;
 import io.rollcall.server.console.RegistryActions;
 import io.rollcall.server.console.RegistryConsole;
-import io.rollcall.server.mesh.MeshFace;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.xds.XdsApi;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Serves browsers and scrapers of metrics. Opens its port when constructed. */
+/** Serves the web console and the metrics endpoint. The constructor opens the port. */
 final class ConsolePort {
     final ConsoleThreads threads = new ConsoleThreads();
     final AdminConsole console;
 
-    /** @param actions what administrators do to the registry */
+    /** @param actions the registry operations that administrators can run from the console */
     ConsolePort(
             GatewayConfig config,
-            Foundation base,
-            Identification callers,
-            RegistryParts parts,
+            CoreComponents core,
+            IdentityComponents identity,
+            RegistryComponents parts,
             RegistryActions actions,
-            MeshFace mesh,
-            NodesPort nodes,
+            XdsApi xds,
+            NodePort nodes,
             Closer closer)
             throws IOException {
         HeartbeatRecorder heartbeats = new HeartbeatRecorder(
@@ -41,56 +41,58 @@ final class ConsolePort {
                         .flatMap(found -> found.state().node(node))
                         .map(Node::session)
                         .orElse(null),
-                base.ticker,
-                base.clock);
-        base.threads.repeat(new Threads.Repeated(heartbeats::look, HeartbeatRecorder.PERIOD));
-        NodeViews views = new NodeViews(parts.leases, parts.claims, base.clock);
+                core.ticker,
+                core.clock);
+        core.threads.repeat(new SharedExecutors.PeriodicTask(heartbeats::poll, HeartbeatRecorder.PERIOD));
+        NodeViews views = new NodeViews(parts.leases, parts.claims, core.clock);
         GatewayReports reports = new GatewayReports(
                 parts.registry,
                 views,
                 config.settings(),
                 heartbeats,
                 new QuotaUsage(
-                        callers.quotas,
-                        callers.overrides,
-                        callers.connections::count,
+                        identity.quotas,
+                        identity.overrides,
+                        identity.connections::count,
                         parts.feed::watchers,
-                        nodes.admission::use),
-                new GatewayReports.Credentials(callers.connections, callers.policies, nodes.endpoint::certificates),
-                mesh,
-                base.audit,
-                () -> base.cluster.map(Cluster::shown).orElse(SharedStore.NONE));
+                        nodes.admission::usage),
+                new GatewayReports.Credentials(identity.connections, identity.policies, nodes.endpoint::certificates),
+                xds,
+                core.audit,
+                () -> core.cluster.map(ClusterCoordinator::status).orElse(GatewayClusterView.NONE));
         String host = config.get(Setting.HOST);
-        AtomicInteger port = new AtomicInteger(config.get(Setting.CONSOLE_PORT)); // if it is 0, known once it is open
+        // If the configured port is 0 (any free port), this variable is set to the actual port after the console has
+        // started.
+        AtomicInteger port = new AtomicInteger(config.get(Setting.CONSOLE_PORT));
         RegistryConsole view = new RegistryConsole(
                 parts.registry,
                 views,
                 reports,
                 actions,
-                callers.admission,
-                parts.sweeper::massSilence,
+                identity.admission,
+                parts.sweeper::massFailure,
                 config.settings(),
-                base.changes,
-                base.alarms,
-                new OverviewConsole(parts.registry, parts.lastHour, nodes.endpoint::certificateEnd),
+                core.changes,
+                core.alarms,
+                new OverviewConsole(parts.registry, parts.lastHour, nodes.endpoint::certificateExpiry),
                 nodes.metrics::scrape,
                 new RegistryConsole.Addresses(
                         () -> HostPort.text(host, nodes.endpoint.port()), () -> HostPort.text(host, port.get())),
                 new RegistryConsole.ProcessHealth(
-                        base.serving::isLive, () -> base.serving.isServing() && !base.isCutOff()),
-                base.clock);
+                        core.serving::isLive, () -> core.serving.isServing() && !core.isIsolated()),
+                core.clock);
         console = closer.register(AdminConsole.start(
                 new AdminConsole.Settings(
                         host,
                         port.get(),
-                        config.get(Setting.CERTIFICATE),
-                        config.get(Setting.KEY),
+                        config.get(Setting.TLS_CERTIFICATE),
+                        config.get(Setting.TLS_KEY),
                         config.get(Setting.DATA_DIR),
-                        ConsoleIssuer.of(config),
+                        OidcConfigReader.of(config),
                         config.isShared()),
-                base.consoleStore,
+                core.consoleStore,
                 view,
-                base.audit.console(),
+                core.audit.console(),
                 threads));
         port.set(console.port());
     }

@@ -4,21 +4,21 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.console.DistantRegistry;
 import io.rollcall.server.console.RegistryActions;
+import io.rollcall.server.console.RemoteRegistry;
 import io.rollcall.server.console.history.LastHour;
-import io.rollcall.server.failure.Patience;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.mesh.MeshFace;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.reload.FileWatch;
 import io.rollcall.server.reload.HangUpSignal;
 import io.rollcall.server.reload.Reloadable;
 import io.rollcall.server.reload.Reloader;
 import io.rollcall.server.store.SqliteLibrary;
-import io.rollcall.server.transport.CertificateReload;
+import io.rollcall.server.transport.CertificateReloader;
 import io.rollcall.server.transport.TlsLibrary;
-import io.rollcall.server.watchdog.CheckIn;
 import io.rollcall.server.watchdog.OutOfMemory;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
+import io.rollcall.server.xds.XdsApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,20 +30,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The gateway as a whole: starts its parts, each of which uses those before it. Closes them in reverse order, at the
- * end or when a start fails.
+ * A running gateway. It starts its components in the order below, and each component depends only on earlier ones. On
+ * shutdown, or if startup fails, it closes the components in reverse order.
  *
  * <pre>
- *   {@link Foundation}       data directory, audit log, alarms, threads
- *   {@link Identification}   trust policies and quotas of the namespaces
- *   {@link RegistryParts}    store ▶ registry (decide ▶ commit ▶ apply) ▶ leases, watchers, console
- *   {@link MeshFace}         xDS for service meshes, if its jar is there
- *   {@link NodesPort}        node ──TLS──▶ refusal ▶ identity ▶ access ▶ admission ▶ GatewayService ──▶ registry
- *                                     └─────────┴────────── audit ─────────────┘ (who did what, before it is done)
- *   {@link PeersPort}        another gateway ──TLS──▶ its nodes' changes and heartbeats, if this one decides
- *   {@link ConsolePort}      browser ────▶ AdminConsole ──▶ RegistryConsole ──reads──▶ registry
- *   {@link DiscoveryPort}    Prometheus ─▶ DiscoveryServer ▶ DiscoveryService ─reads──▶ registry
- *   {@link #serve}           the nodes' port opens; sweeps, checks for changed files and the watchdog begin
+ *   {@link CoreComponents}       the data directory, audit log, alarms and shared threads
+ *   {@link IdentityComponents}   the trust policies and quotas of the namespaces
+ *   {@link RegistryComponents}   the store, the registry, and its listeners (leases, watchers, console)
+ *   {@link XdsApi}               xDS for service meshes, if the xDS jar is on the class path
+ *   {@link NodePort}             the gRPC endpoint for nodes
+ *   {@link PeerPort}             the gRPC endpoint for writes and heartbeats that other gateways forward
+ *   {@link ConsolePort}          the web console and the metrics endpoint
+ *   {@link HttpSdPort}           Prometheus HTTP service discovery
+ *   {@link #serve}               opens the node port, then starts the periodic checks, reloader and watchdog
+ * </pre>
+ *
+ * <p>A change takes effect only after it has been written to the audit log. A call from a node passes through these
+ * stages:
+ *
+ * <pre>
+ *   TLS -> error reporting -> authentication -> authorization -> quotas -> GatewayService -> registry
  * </pre>
  */
 public final class Gateway implements AutoCloseable {
@@ -53,65 +59,68 @@ public final class Gateway implements AutoCloseable {
     private static final Duration FIVE_SECONDS = Duration.ofSeconds(5);
 
     private final String host;
-    private final Foundation base;
+    private final CoreComponents core;
     private final Reloader reloader;
-    private final Identification callers;
-    private final RegistryParts parts;
-    private final MeshFace mesh;
-    private final NodesPort nodes;
+    private final IdentityComponents identity;
+    private final RegistryComponents parts;
+    private final XdsApi xds;
+    private final NodePort nodes;
     private final Optional<Peers> peers;
-    private final Optional<PeersPort> peersPort;
+    private final Optional<PeerPort> peerPort;
     private final ConsolePort console;
-    private final DiscoveryPort discovery;
+    private final HttpSdPort discovery;
     private final Closer closer;
 
-    private Gateway(GatewayConfig config, Collaborators given, Closer closer) throws IOException {
+    private Gateway(GatewayConfig config, GatewayDependencies dependencies, Closer closer) throws IOException {
         this.closer = closer;
         this.host = config.get(Setting.HOST);
-        this.base = new Foundation(config, given, closer);
-        FileWatch certificateFiles = FileWatch.taken(CertificateReload.files(config)); // before they are read
-        this.callers = new Identification(config, base);
-        this.parts = new RegistryParts(config, given, base, callers, closer);
-        this.mesh = MeshFace.find(parts.mesh(base, callers));
-        this.peers = Peers.of(config, base);
-        this.nodes = new NodesPort(config, base, callers, parts, mesh, peers, closer);
+        this.core = new CoreComponents(config, dependencies, closer);
+        // Start watching the certificate files before they are read, so that a change in between is not missed.
+        FileWatch certificateFiles = FileWatch.loaded(CertificateReloader.files(config));
+        this.identity = new IdentityComponents(config, core);
+        this.parts = new RegistryComponents(config, dependencies, core, identity, closer);
+        this.xds = XdsApi.find(parts.xdsContext(core, identity));
+        this.peers = Peers.of(config, core);
+        this.nodes = new NodePort(config, core, identity, parts, xds, peers, closer);
         RegistryActions actions = new RegistryActions(
                 parts.registry,
-                peers.<DistantRegistry>map(it -> it.links::act).orElse(DistantRegistry.NONE),
-                peers.map(it -> it.patience).orElse(Patience.NONE),
-                base.clock);
-        this.peersPort = peers.map(it -> new PeersPort(config, base, parts, nodes, actions, it, closer));
-        this.console = new ConsolePort(config, base, callers, parts, actions, mesh, nodes, closer);
-        this.discovery = new DiscoveryPort(config, base, callers, parts, nodes, console, closer);
-        this.reloader = new Reloader(config, base.reports, reloaded(config, certificateFiles));
+                peers.<RemoteRegistry>map(it -> it.links::act).orElse(RemoteRegistry.NONE),
+                peers.map(it -> it.noOwnerRetry).orElse(NoOwnerRetry.NONE),
+                core.clock);
+        this.peerPort = peers.map(it -> new PeerPort(config, core, parts, nodes, actions, it, closer));
+        this.console = new ConsolePort(config, core, identity, parts, actions, xds, nodes, closer);
+        this.discovery = new HttpSdPort(config, core, identity, parts, nodes, console, closer);
+        this.reloader = new Reloader(config, core.reports, reloadables(config, certificateFiles));
     }
 
     /**
-     * Builds everything and starts to serve, or throws and leaves nothing open.
+     * Creates all components and starts serving. If this method throws, it leaves no resource open.
      *
      * @throws IOException if a native library, a file, a port or the store cannot be used
-     * @throws IllegalArgumentException if a certificate, key or trust bundle cannot; the message names it
+     * @throws IllegalArgumentException if a certificate, key or trust bundle is invalid; the message names the file
      */
     public static Gateway start(GatewayConfig config) throws IOException {
-        return start(config, Collaborators.real());
+        return start(config, GatewayDependencies.defaults());
     }
 
-    /** As {@link #start(GatewayConfig)}, for tests that inject failures. */
-    static Gateway start(GatewayConfig config, Collaborators given) throws IOException {
+    /** Like {@link #start(GatewayConfig)}, but lets tests replace dependencies to inject failures. */
+    static Gateway start(GatewayConfig config, GatewayDependencies dependencies) throws IOException {
         requireNativeLibraries(config);
         Closer closer = new Closer();
         try {
-            Gateway gateway = new Gateway(config, given, closer);
+            Gateway gateway = new Gateway(config, dependencies, closer);
             gateway.serve();
             return gateway;
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             closer.closeAfter(e);
             throw e;
         }
     }
 
-    /** Called before anything is opened: later, a failure would look like that of a file. */
+    /**
+     * Loads the native libraries before any file is opened, so that a loading failure is not reported as a file error.
+     */
     private static void requireNativeLibraries(GatewayConfig config) throws IOException {
         TlsLibrary.require();
         if (config.isEmbedded()) {
@@ -119,150 +128,172 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    /** Opens the nodes' port last, so that no node registers with a gateway that cannot start. */
+    /**
+     * Opens the peer and node ports and starts the background tasks. The node port opens last. If it opened earlier,
+     * nodes could register with a gateway that later fails to start because another port cannot be opened.
+     */
     private void serve() {
-        base.serving.begin();
-        tellWhetherNodesAreServed();
-        peersPort.ifPresent(PeersPort::start);
+        core.serving.markStarted();
+        updateNodeServiceHealth();
+        peerPort.ifPresent(PeerPort::start);
         closer.register(nodes.endpoint).start();
         if (peers.isPresent()) {
-            closer.register(this::sendNodesElsewhere);
+            closer.register(this::disconnectNodes);
         }
-        closer.register(parts.feed); // watchers are notified of the end before their connections are closed
-        // The sweeper starts after the port opens, so that the start counts as a pause and not against leases. It ends
-        // before the port closes, so that nodes which lose their connection are not suspected.
+        // The closer closes resources in reverse order, so the change feed closes before the node port. The feed can
+        // therefore notify watchers of the shutdown while their connections are still open.
+        closer.register(parts.feed);
+        // Start the lease sweeper (the task that expires node leases) after the node port opens, so that startup time
+        // does not count against the leases. On shutdown, the sweeper stops before the port closes, so that the sweeper
+        // does not mark the disconnected nodes as suspected.
         closer.register(parts.sweeper).start();
         closer.register(reloader).start();
-        callers.policies.onChange(() -> callers.connections.sweepSoon(base.threads.sweeps));
-        var unused = base.threads.sweeps.scheduleWithFixedDelay(callers.connections::sweep, 1, 1, TimeUnit.SECONDS);
-        repeated().forEach(base.threads::repeat);
-        base.cluster.ifPresent(cluster -> {
-            cluster.serves(host, nodes.endpoint.port(), console.console.port());
+        identity.policies.onChange(() -> identity.connections.sweepSoon(core.threads.sweeps));
+        var unused = core.threads.sweeps.scheduleWithFixedDelay(identity.connections::sweep, 1, 1, TimeUnit.SECONDS);
+        periodicTasks().forEach(core.threads::repeat);
+        core.cluster.ifPresent(cluster -> {
+            cluster.advertiseAddresses(host, nodes.endpoint.port(), console.console.port());
             closer.register(cluster::leave);
         });
-        closer.register(base.serving::end);
-        watched().forEach(base.watchdog::watch);
-        nodes.sockets.watchedBy(base.watchdog);
-        closer.register(base.watchdog).start();
+        closer.register(core.serving::markShuttingDown);
+        criticalThreads().forEach(core.watchdog::watch);
+        nodes.sockets.registerWith(core.watchdog);
+        closer.register(core.watchdog).start();
     }
 
     /**
-     * Ends the streams of heartbeats, which would stay until they are cut. GOAWAY comes first, so that none is opened here
-     * again.
+     * Closes the nodes' heartbeat streams, which never complete on their own. Sends an HTTP/2 GOAWAY first, so that
+     * clients do not reopen the streams on this gateway.
      */
-    private void sendNodesElsewhere() {
+    private void disconnectNodes() {
         nodes.endpoint.stopAccepting();
-        callers.connections.endStreams(
-                Refusal.SHUTTING_DOWN.because("the gateway is about to end; connect to another"));
+        identity.connections.closeStreams(
+                Refusal.SHUTTING_DOWN.because("the gateway is shutting down; connect to another gateway"));
     }
 
-    /** The parts that reload the configuration file, or files of their own. */
-    private List<Reloadable> reloaded(GatewayConfig config, FileWatch certificateFiles) {
+    /**
+     * Returns the components that must be reloaded after a change to the configuration file or to a credential file,
+     * such as a certificate.
+     */
+    private List<Reloadable> reloadables(GatewayConfig config, FileWatch certificateFiles) {
         List<Reloadable> parts = new ArrayList<>(List.of(
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
-                changed -> callers.quotas.replace(changed.quotas()),
-                new CertificateReload(
+                changed -> identity.quotas.replace(changed.quotas()),
+                new CertificateReloader(
                         config,
                         certificateFiles,
-                        this::showCertificate,
-                        nodes.endpoint::certificateEnd,
-                        base.reports,
-                        base.clock),
-                callers.reload));
+                        this::installCertificate,
+                        nodes.endpoint::certificateExpiry,
+                        core.reports,
+                        core.clock),
+                identity.reload));
         peers.ifPresent(parts::add);
-        base.cluster.ifPresent(parts::add);
+        core.cluster.ifPresent(parts::add);
         return parts;
     }
 
-    /** The nodes' port checks the files first, since the console checks less. */
-    private void showCertificate(Path certificate, Path key) throws IOException {
-        Runnable endpointTakesIt = nodes.endpoint.prepare(certificate, key);
-        console.console.renew(certificate, key);
-        discovery.renew(certificate, key);
-        endpointTakesIt.run();
+    /**
+     * Installs a new server certificate on three ports: the node port, the console port and the service discovery port.
+     * The node port has the strictest checks, so it validates the files before any port switches to the new
+     * certificate.
+     */
+    private void installCertificate(Path certificate, Path key) throws IOException {
+        Runnable applyToEndpoint = nodes.endpoint.prepareCertificate(certificate, key);
+        console.console.reloadCertificate(certificate, key);
+        discovery.reloadCertificate(certificate, key);
+        applyToEndpoint.run();
     }
 
-    /** The periodic tasks, which return at once. */
-    private List<Threads.Repeated> repeated() {
+    /** Returns the periodic tasks. They share one timer thread and must not block. */
+    private List<SharedExecutors.PeriodicTask> periodicTasks() {
         return List.of(
-                new Threads.Repeated(parts.feed::markProgress, FIVE_SECONDS),
-                new Threads.Repeated(parts.lost::expire, FIVE_SECONDS),
-                new Threads.Repeated(parts.duplicates::look, TWO_SECONDS),
-                new Threads.Repeated(this::tellWhetherNodesAreServed, FIFTH_OF_A_SECOND),
-                new Threads.Repeated(this::retireIfOutdated, FIFTH_OF_A_SECOND),
-                new Threads.Repeated(nodes.memory::look, FIVE_SECONDS),
-                new Threads.Repeated(this::sample, LastHour.INTERVAL),
-                new Threads.Repeated(base.openFiles::look, ONE_SECOND));
+                new SharedExecutors.PeriodicTask(parts.feed::notifyProgress, FIVE_SECONDS),
+                new SharedExecutors.PeriodicTask(parts.lostBranches::expire, FIVE_SECONDS),
+                new SharedExecutors.PeriodicTask(parts.duplicates::check, TWO_SECONDS),
+                new SharedExecutors.PeriodicTask(this::updateNodeServiceHealth, FIFTH_OF_A_SECOND),
+                new SharedExecutors.PeriodicTask(this::disconnectNodesIfOutdated, FIFTH_OF_A_SECOND),
+                new SharedExecutors.PeriodicTask(nodes.memory::check, FIVE_SECONDS),
+                new SharedExecutors.PeriodicTask(this::sample, LastHour.INTERVAL),
+                new SharedExecutors.PeriodicTask(core.openFiles::check, ONE_SECOND));
     }
 
-    private void tellWhetherNodesAreServed() {
-        boolean canPassOn = peers.isPresent() && base.cluster.orElseThrow().hasDecidingPeer();
-        base.serving.ofNodes((parts.registry.decides() || canPassOn) && !base.isCutOff());
+    private void updateNodeServiceHealth() {
+        boolean canForward = peers.isPresent() && core.cluster.orElseThrow().hasOwningPeer();
+        core.serving.setNodeServiceStatus((parts.registry.ownsAnySlot() || canForward) && !core.isIsolated());
     }
 
-    /** A gateway that cannot read what the others write would let its watchers wait for ever. */
-    private void retireIfOutdated() {
-        if (base.cluster.isPresent() && base.cluster.get().registry.isOutdated()) {
-            sendNodesElsewhere();
+    /**
+     * Disconnects all nodes if other gateways have started to write a storage format that this version cannot read.
+     * Nodes that stayed connected would never be notified of another registry change.
+     */
+    private void disconnectNodesIfOutdated() {
+        if (core.cluster.isPresent() && core.cluster.get().store.isOutdated()) {
+            disconnectNodes();
         }
     }
 
     private void sample() {
         parts.lastHour.sample(
-                nodes.heartbeats::acknowledged, parts.leases::silenceMillis99, nodes.metrics.handlingTimes()::micros99);
+                nodes.heartbeats::acknowledgedCount,
+                parts.leases::heartbeatAgeP99Millis,
+                nodes.metrics.handlingTimes()::p99Micros);
     }
 
     /**
-     * The threads that the process depends on; those of the sockets and the pools report to the watchdog themselves.
+     * Returns the heartbeats (progress trackers) of the threads that the watchdog must monitor for hangs. Event loops
+     * and thread pools are not included, because they register with the watchdog separately.
      */
-    private Stream<CheckIn> watched() {
+    private Stream<ThreadHeartbeat> criticalThreads() {
         return Stream.concat(
                 Stream.of(
-                        parts.registry.checkIn(),
-                        parts.sweeper.checkIn(),
-                        reloader.checkIn(),
-                        console.threads.checkIn()),
-                base.audit.checkIns().stream());
+                        parts.registry.writerHeartbeat(),
+                        parts.sweeper.threadHeartbeat(),
+                        reloader.heartbeat(),
+                        console.threads.threadHeartbeat()),
+                core.audit.threadHeartbeats().stream());
     }
 
     /**
-     * Reloads the configuration file when it changes, and all files on SIGHUP, including a signal that is already
-     * pending.
+     * Enables two kinds of reload. A change to the configuration file reloads that file, and SIGHUP reloads all
+     * configuration and credential files. If a SIGHUP arrived during startup, this method triggers the reload
+     * immediately.
      */
-    public void follow(ConfigSource source, HangUpSignal hangUp) {
-        reloader.follow(source, hangUp);
+    public void watchConfig(ConfigSource source, HangUpSignal hangUp) {
+        reloader.watchConfig(source, hangUp);
     }
 
-    /** See {@link io.rollcall.server.liveness.LeaseSweeper#sweepNow}. */
+    /** Checks for expired node leases immediately. Intended for tests that have advanced the clock. */
     CompletableFuture<Void> sweepLeases() {
         return parts.sweeper.sweepNow();
     }
 
-    /** Where nodes connect, as {@code host:port}. */
+    /** Returns the address of the node port as {@code host:port}. */
     public String address() {
         return HostPort.text(host, nodes.endpoint.port());
     }
 
-    /** Where browsers connect. */
-    public String consoleAddress() {
+    public String consoleUrl() {
         return "https://" + HostPort.text(host, console.console.port());
     }
 
-    /** Where Prometheus finds targets; empty: {@code sd-port} is not set. */
-    public Optional<String> discoveryAddress() {
-        return discovery.address();
+    /** Returns the URL for Prometheus HTTP service discovery, or empty if {@code sd-port} is not set. */
+    public Optional<String> discoveryUrl() {
+        return discovery.url();
     }
 
-    /** The file with the first administrator's password, until the password is changed. */
+    /**
+     * Returns the file that holds the one-time password for the console's first administrator. Returns empty once that
+     * password has been changed.
+     */
     public Optional<Path> consolePasswordFile() {
         return console.console.passwordFile();
     }
 
     /**
-     * Stops accepting calls, asks watchers to reconnect, finishes and commits open calls, and stops. Takes at most the
-     * drain time and that of the last commits, some 15 s in all. Idempotent.
+     * Shuts down gracefully: stops accepting calls, tells watchers to reconnect, lets in-flight calls complete, and
+     * commits their changes. Blocks for at most about 15 seconds, including the final commits. Idempotent.
      *
-     * @throws IOException if the audit log's last lines cannot be written, or the directory cannot be unlocked
+     * @throws IOException if the audit log's last lines cannot be written, or the data directory cannot be unlocked
      */
     @Override
     public void close() throws IOException {

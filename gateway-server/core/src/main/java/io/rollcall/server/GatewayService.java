@@ -26,8 +26,9 @@ import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
 
 /**
- * Delegates each method of the gRPC service to the feature that answers it. The features encode replies that list nodes
- * themselves, so {@link #bindService} names those methods.
+ * Delegates each method of the gRPC service to the class that implements it. RegisterNode, GetNodes and WatchNodes
+ * reply with node lists that are already serialized. The generated method signatures cannot return serialized replies,
+ * so these three methods are bound in {@link #bindService} instead of being overridden.
  */
 final class GatewayService implements GatewayServiceGrpc.AsyncService, BindableService {
     private final RegistryService registry;

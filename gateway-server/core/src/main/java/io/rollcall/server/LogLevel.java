@@ -4,11 +4,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sets the gateway's log level; the libraries keep the levels of logback.xml. */
+/** Sets the log level of the gateway's own code. Libraries keep the levels from logback.xml. */
 final class LogLevel {
     private LogLevel() {}
 
-    /** @param level a value of the setting {@code log-level}; any thread */
+    /** Applies a value of the {@code log-level} setting. Thread-safe. */
     static void set(String level) {
         ((Logger) LoggerFactory.getLogger("io.rollcall")).setLevel(Level.toLevel(level));
     }

@@ -22,14 +22,20 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a gateway from its arguments and waits until it is asked to end. */
+/**
+ * The entry point of the server. Starts a gateway from the command-line arguments, and runs the gateway until the
+ * process is terminated.
+ */
 public final class Main {
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final int CANNOT_RUN = 1;
     private static final int BAD_ARGUMENTS = 2;
 
-    /** Longer than closing should ever take, and below the 30 s after which supervisors kill. */
-    private static final Duration LONGEST_END = Duration.ofSeconds(20);
+    /**
+     * The time after which a shutdown is aborted and the process is halted. This timeout is longer than any normal
+     * shutdown, but shorter than the 30 seconds after which supervisors typically send SIGKILL.
+     */
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
     private Main() {}
 
@@ -37,14 +43,15 @@ public final class Main {
         run(arguments, Gateway::start);
     }
 
-    /** Starts the gateway of a configuration. */
+    /** Starts a gateway with the given configuration. */
     interface Starter {
         Gateway start(GatewayConfig config) throws IOException;
     }
 
     static void run(String[] arguments, Starter starter) {
         try {
-            HangUpSignal hangUp = HangUpSignal.listen(); // first: until then SIGHUP would end the process
+            // Install the SIGHUP handler first, because a SIGHUP without a handler terminates the process.
+            HangUpSignal hangUp = HangUpSignal.listen();
             OutOfMemory.arm();
             configureJvm();
             Optional<ConfigSource> source = Arguments.parse(arguments);
@@ -54,19 +61,19 @@ public final class Main {
         } catch (ConfigException e) {
             fail(String.valueOf(e.getMessage()), BAD_ARGUMENTS);
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            log.debug("the start failed", e);
-            fail(Program.sentence(e), CANNOT_RUN);
+            OutOfMemory.exitIfOutOfMemory(e);
+            log.debug("startup failed", e);
+            fail(Program.describe(e), CANNOT_RUN);
         }
     }
 
-    /** Applies process-wide settings. Call it before any class of netty or TLS is loaded. */
+    /** Applies process-wide settings. Must be called before any Netty or TLS class is loaded. */
     static void configureJvm() {
-        // Libraries change the case of names by the locale: in Turkish, Conscrypt finds no "linux" and password4j
-        // no "argon2id".
+        // Use the root locale, because some libraries convert case with the default locale. In a Turkish locale, for
+        // example, Conscrypt fails to recognize "linux" and password4j fails to recognize "argon2id".
         Locale.setDefault(Locale.ROOT);
         TlsDefaults.apply();
-        NettyDiagnostics.turnOff();
+        NettyDiagnostics.disable();
     }
 
     private static void serve(Starter starter, ConfigSource source, HangUpSignal hangUp, PrintStream out)
@@ -74,59 +81,61 @@ public final class Main {
         DirectMemory.limit();
         GatewayConfig config = source.read();
         LogLevel.set(config.get(Setting.LOG_LEVEL));
-        StartChecks.of(
+        StartupChecks.warnings(
                         config,
                         hangUp.isIgnored(),
-                        OpenFiles.most(),
+                        OpenFiles.limit(),
                         Runtime.getRuntime().maxMemory(),
                         PlatformDependent.maxDirectMemory())
                 .forEach(log::warn);
         Closer closer = new Closer();
         try {
             Gateway gateway = closer.register(starter.start(config));
-            gateway.follow(source, hangUp);
+            gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> end(gateway), "shutdown"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(gateway), "shutdown"));
             password.ifPresent(file -> out.println("Console sign-in: user admin, password in " + file));
             out.println(readyLine(gateway));
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             closer.closeAfter(e);
             throw e;
         }
     }
 
-    /** Scripts and supervisors wait for this line, so its form must not change. */
+    /**
+     * Returns the line that announces readiness. Scripts and supervisors wait for this line, so its format must not
+     * change.
+     */
     static String readyLine(Gateway gateway) {
-        return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleAddress()
-                + gateway.discoveryAddress()
-                        .map(address -> ", http_sd " + address)
-                        .orElse("");
+        return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleUrl()
+                + gateway.discoveryUrl().map(address -> ", http_sd " + address).orElse("");
     }
 
-    private static void end(Gateway gateway) {
-        endBy(LONGEST_END);
+    private static void shutDown(Gateway gateway) {
+        haltAfter(SHUTDOWN_TIMEOUT);
         int code = 0;
         try {
             gateway.close();
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             log.error("the gateway did not shut down cleanly", e);
             code = CANNOT_RUN;
         }
-        // A JVM ended by SIGTERM would exit with 143, which supervisors take for a failure.
+        // Halt with an explicit exit code. By default, the JVM exits with code 143 after SIGTERM, which supervisors
+        // treat as a failure.
         Runtime.getRuntime().halt(code);
     }
 
-    private static void endBy(Duration limit) {
+    private static void haltAfter(Duration limit) {
         Thread watchdog = new Thread(
                 () -> {
                     try {
                         Thread.sleep(limit.toMillis());
                     } catch (InterruptedException e) {
-                        return; // never happens; the gateway would then end without a limit
+                        return; // unreachable in practice, because no code interrupts this thread
                     }
-                    log.error("the gateway did not end within {}; it is halted", limit);
+                    log.error("the gateway did not shut down within {}; halting the process", limit);
                     Runtime.getRuntime().halt(CANNOT_RUN);
                 },
                 "shutdown-limit");
@@ -134,7 +143,7 @@ public final class Main {
         watchdog.start();
     }
 
-    private static void fail(String why, int code) {
-        Program.end("The gateway cannot start:\n" + why.indent(2).stripTrailing(), code);
+    private static void fail(String reason, int code) {
+        Program.exit("The gateway cannot start:\n" + reason.indent(2).stripTrailing(), code);
     }
 }

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Replaces stack traces caused by "Too many open files" with one alarm: both listeners, netty's and the web server's,
- * log one for every second in which they cannot accept.
+ * Replaces logged "Too many open files" stack traces with a single alarm. Without this filter, Netty and the web server
+ * would each log a stack trace every second while they cannot accept connections.
  */
 final class OpenFilesLogFilter extends TurboFilter implements AutoCloseable {
     private final Alarms alarms;
@@ -22,7 +22,7 @@ final class OpenFilesLogFilter extends TurboFilter implements AutoCloseable {
         this.alarms = alarms;
     }
 
-    /** Installs the filter for the whole process, until it is closed. */
+    /** Installs the filter for the whole process. Closing the filter uninstalls it. */
     static OpenFilesLogFilter install(Alarms alarms) {
         OpenFilesLogFilter filter = new OpenFilesLogFilter(alarms);
         context().addTurboFilter(filter);
@@ -44,12 +44,17 @@ final class OpenFilesLogFilter extends TurboFilter implements AutoCloseable {
         if (!level.isGreaterOrEqual(Level.WARN)) {
             return FilterReply.NEUTRAL;
         }
-        Throwable logged = thrown == null ? last(arguments) : thrown;
-        return logged != null && OpenFilesAlarm.raiseIfSaid(alarms, logged) ? FilterReply.DENY : FilterReply.NEUTRAL;
+        Throwable logged = thrown == null ? trailingThrowable(arguments) : thrown;
+        return logged != null && OpenFilesAlarm.raiseIfReportedBy(alarms, logged)
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
     }
 
-    /** A throwable may also be the last of several arguments of a message. */
-    private static @Nullable Throwable last(Object @Nullable [] arguments) {
+    /**
+     * Returns the last argument of a log message if that argument is a throwable. SLF4J treats such an argument as the
+     * logged exception.
+     */
+    private static @Nullable Throwable trailingThrowable(Object @Nullable [] arguments) {
         return arguments != null && arguments.length > 0 && arguments[arguments.length - 1] instanceof Throwable last
                 ? last
                 : null;

@@ -1,11 +1,11 @@
 package io.rollcall.server;
 
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.cluster.PeerLinks;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.failure.Patience;
+import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.identity.PeerTrust;
 import io.rollcall.server.reload.FileWatch;
 import io.rollcall.server.reload.Reloadable;
@@ -18,34 +18,38 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What this gateway needs to ask the others. */
+/** The TLS material, connections and retry policy that this gateway uses to call other gateways. */
 final class Peers implements Reloadable {
-    private static final WatchedFiles.Words UNUSABLE = new WatchedFiles.Words(
-            "its new certificate for other gateways, their CAs or revocation lists cannot be used",
-            "the previous ones all stay in force");
+    private static final WatchedFiles.AlarmText INVALID_FILES_ALARM = new WatchedFiles.AlarmText(
+            "the new peer certificate, key, CA bundle or revocation list cannot be used",
+            "the previous peer TLS files remain active");
 
-    /** A takeover lasts little longer than the lease of the gateway before. */
-    private static final Duration BEYOND_THE_LEASE = Duration.ofSeconds(2);
+    /**
+     * Extra time for a failover to complete after the previous owner's etcd lease has expired. If a namespace has no
+     * owner, requests for that namespace are retried for one lease TTL plus this margin.
+     */
+    private static final Duration FAILOVER_MARGIN = Duration.ofSeconds(2);
 
     final PeerTrust trust;
     final PeerTls tls;
     final PeerLinks links;
-    final Patience patience;
+    final NoOwnerRetry noOwnerRetry;
     private final WatchedFiles files;
 
-    private Peers(GatewayConfig config, Foundation base, Cluster cluster) {
-        FileWatch watch = FileWatch.taken(files(config)); // before they are read
-        trust = new PeerTrust(config, base.clock);
-        tls = new PeerTls(config, trust, base.clock);
-        links = new PeerLinks(cluster, to -> tls.connect(to.address(), to.id()), base.ticker::nanos);
-        patience = Patience.of(
-                config.get(Setting.CLUSTER_LEASE).plus(BEYOND_THE_LEASE),
-                base.ticker::nanos,
-                base.threads.timers,
-                base.threads.lists);
-        files = new WatchedFiles(watch, base.reports, Subject.of(Matter.PEERS), () -> UNUSABLE, () -> {
-            tls.renew();
-            return Outcome.TAKEN;
+    private Peers(GatewayConfig config, CoreComponents core, ClusterCoordinator cluster) {
+        // Start watching the TLS files before they are read, so that a change in between is not missed.
+        FileWatch watch = FileWatch.loaded(files(config));
+        trust = new PeerTrust(config, core.clock);
+        tls = new PeerTls(config, trust, core.clock);
+        links = new PeerLinks(cluster, to -> tls.connect(to.address(), to.id()), core.ticker::nanos);
+        noOwnerRetry = NoOwnerRetry.of(
+                config.get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN),
+                core.ticker::nanos,
+                core.threads.timers,
+                core.threads.lists);
+        files = new WatchedFiles(watch, core.reports, Subject.of(AlarmType.PEERS), () -> INVALID_FILES_ALARM, () -> {
+            tls.reload();
+            return Outcome.APPLIED;
         });
     }
 
@@ -55,7 +59,7 @@ final class Peers implements Reloadable {
                 .toList();
     }
 
-    /** Where they are takes effect at the next start. */
+    /** Does nothing, because changes to the paths of the peer TLS files require a restart. */
     @Override
     public void configure(GatewayConfig changed) {}
 
@@ -64,10 +68,13 @@ final class Peers implements Reloadable {
         return List.of(files);
     }
 
-    /** Returns empty without {@code peer-port}: then this gateway answers for itself alone. */
-    static Optional<Peers> of(GatewayConfig config, Foundation base) {
+    /**
+     * Creates the components for calling other gateways. Returns empty if {@code peer-port} is not set, in which case
+     * this gateway does not forward requests.
+     */
+    static Optional<Peers> of(GatewayConfig config, CoreComponents core) {
         return config.get(Setting.PEER_PORT).isEmpty()
                 ? Optional.empty()
-                : base.cluster.map(cluster -> new Peers(config, base, cluster));
+                : core.cluster.map(cluster -> new Peers(config, core, cluster));
     }
 }

@@ -1,4 +1,4 @@
-/** The gateway process: reads its arguments and builds its parts once, in reading order. */
+/** The entry point of the gateway process. It parses the arguments and wires the components in dependency order. */
 @NullMarked
 package io.rollcall.server;
 

@@ -18,25 +18,25 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The arrows between the server's packages, as README and RATIONALE draw them. */
+/** Enforces the allowed dependencies between the server's packages. */
 @AnalyzeClasses(packages = "io.rollcall.server", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-    /** Know what the wire's descriptor declares of methods; no message passes through them. */
-    private static final Set<String> SEE_DESCRIPTORS = Set.of("MethodPermissions", "MethodTraffic", "Access");
+    /** Classes that read method options from the protobuf descriptors but never handle messages. */
+    private static final Set<String> DESCRIPTOR_READERS = Set.of("MethodPermissions", "MethodTraffic", "Access");
 
     @ArchTest
     static final ArchRule features_haveNoCycles =
             slices().matching("io.rollcall.server.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule features_useOnlyWhatStandsBeforeThem = Architectures.layeredArchitecture()
+    static final ArchRule features_dependOnlyOnLowerLayers = Architectures.layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
             .layer("namespace")
             .definedBy("io.rollcall.server.namespace..")
             .layer("config")
             .definedBy("io.rollcall.server.config..")
-            .layer("failure")
-            .definedBy("io.rollcall.server.failure..")
+            .layer("error")
+            .definedBy("io.rollcall.server.error..")
             .layer("alarm")
             .definedBy("io.rollcall.server.alarm..")
             .layer("quota")
@@ -55,8 +55,8 @@ class ArchitectureTest {
             .definedBy("io.rollcall.server.liveness..")
             .layer("watch")
             .definedBy("io.rollcall.server.watch..")
-            .layer("mesh")
-            .definedBy("io.rollcall.server.mesh..")
+            .layer("xds")
+            .definedBy("io.rollcall.server.xds..")
             .layer("store")
             .definedBy("io.rollcall.server.store..")
             .layer("audit")
@@ -69,8 +69,8 @@ class ArchitectureTest {
             .definedBy("io.rollcall.server.health..")
             .layer("console")
             .definedBy("io.rollcall.server.console..")
-            .layer("discovery")
-            .definedBy("io.rollcall.server.discovery..")
+            .layer("httpsd")
+            .definedBy("io.rollcall.server.httpsd..")
             .layer("watchdog")
             .definedBy("io.rollcall.server.watchdog..")
             .layer("cluster")
@@ -83,7 +83,7 @@ class ArchitectureTest {
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("console")
             .mayOnlyBeAccessedByLayers("main")
-            .whereLayer("discovery")
+            .whereLayer("httpsd")
             .mayOnlyBeAccessedByLayers("main")
             .whereLayer("cluster")
             .mayOnlyBeAccessedByLayers("main")
@@ -98,20 +98,20 @@ class ArchitectureTest {
             .whereLayer("store")
             .mayOnlyBeAccessedByLayers("main")
             .whereLayer("watch")
-            .mayOnlyBeAccessedByLayers("main", "mesh")
-            .whereLayer("mesh")
+            .mayOnlyBeAccessedByLayers("main", "xds")
+            .whereLayer("xds")
             .mayOnlyBeAccessedByLayers("main", "health", "console", "audit")
             .whereLayer("liveness")
             .mayOnlyBeAccessedByLayers("main", "health", "console", "cluster")
             .whereLayer("registry")
             .mayOnlyBeAccessedByLayers(
-                    "main", "health", "console", "discovery", "liveness", "watch", "store", "audit", "cluster")
+                    "main", "health", "console", "httpsd", "liveness", "watch", "store", "audit", "cluster")
             .whereLayer("leader")
             .mayOnlyBeAccessedByLayers("registry", "watch", "store", "health", "console", "audit")
             .whereLayer("admission")
-            .mayOnlyBeAccessedByLayers("main", "registry", "console", "discovery")
+            .mayOnlyBeAccessedByLayers("main", "registry", "console", "httpsd")
             .whereLayer("access")
-            .mayOnlyBeAccessedByLayers("main", "transport", "discovery")
+            .mayOnlyBeAccessedByLayers("main", "transport", "httpsd")
             .whereLayer("alarm")
             .mayOnlyBeAccessedByLayers(
                     "main", "identity", "registry", "reload", "audit", "health", "console", "liveness", "transport")
@@ -126,15 +126,15 @@ class ArchitectureTest {
                     "registry",
                     "liveness",
                     "watch",
-                    "mesh",
+                    "xds",
                     "health",
                     "audit",
                     "console",
-                    "discovery",
+                    "httpsd",
                     "cluster");
 
     @ArchTest
-    static final ArchRule onlyIdentity_seesTokens = noClasses()
+    static final ArchRule onlyIdentity_usesTheJwtLibrary = noClasses()
             .that()
             .resideOutsideOfPackage("..identity..")
             .should()
@@ -142,16 +142,16 @@ class ArchitectureTest {
             .resideInAPackage("com.nimbusds..");
 
     @ArchTest
-    static final ArchRule onlyIdentityAndTransport_seeTls = noClasses()
+    static final ArchRule onlyIdentityAndTransport_useTls = noClasses()
             .that()
             .resideOutsideOfPackages("..identity..", "..transport..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("javax.net.ssl..", "java.security.cert..", "io.netty.handler.ssl..");
 
-    /** Or another face could not ask it who is calling. */
+    /** Authentication must not depend on gRPC, so that other APIs can use the same authentication code. */
     @ArchTest
-    static final ArchRule theAuthenticator_andWhatItUses_knowNoProtocol = noClasses()
+    static final ArchRule identity_doesNotDependOnGrpc = noClasses()
             .that()
             .resideInAPackage("io.rollcall.server.identity")
             .should()
@@ -159,30 +159,35 @@ class ArchitectureTest {
             .resideInAnyPackage("io.grpc..", "io.rollcall.v1..", "com.google.protobuf..", "com.google.rpc..");
 
     @ArchTest
-    static final ArchRule nobody_seesTheWebServer = noClasses()
+    static final ArchRule noClass_dependsOnTheWebServer = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..");
 
     @ArchTest
-    static final ArchRule onlyFaces_seeTheWire = noClasses()
-            .that(are("not a service, interceptor or messages", ArchitectureTest::isNoFace))
+    static final ArchRule onlyApiClasses_useProtobufMessages = noClasses()
+            .that(are("not a service, an interceptor or a message mapper", ArchitectureTest::isNotApiClass))
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.rollcall.v1..");
 
-    /** So that what is decided can be decided for any face, and run again. */
+    /**
+     * Registry commands must not depend on gRPC. This lets any API submit a command, and makes retrying a command safe.
+     */
     @ArchTest
-    static final ArchRule theRegistry_andWhatItUses_knowNoProtocol = noClasses()
+    static final ArchRule registry_doesNotDependOnGrpc = noClasses()
             .that()
             .resideInAPackage("io.rollcall.server.registry")
             .should()
             .transitivelyDependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.rollcall.v1..", "com.google.protobuf..", "com.google.rpc..");
 
-    /** Or the record would say that the gateway did by itself what somebody asked for. */
+    /**
+     * Services must submit each registry command with the caller's identity. Without that identity, the audit log would
+     * attribute the request to the gateway itself.
+     */
     @ArchTest
-    static final ArchRule services_sayWhoAsks = noClasses()
+    static final ArchRule services_submitCommandsWithTheCallerIdentity = noClasses()
             .that()
             .haveSimpleNameEndingWith("Service")
             .should()
@@ -190,9 +195,12 @@ class ArchitectureTest {
             .orShould()
             .accessField(CallIdentity.class, "GATEWAY");
 
-    /** Digits are those of the JVM's locale otherwise. Error Prone's DefaultLocale finds the other ways, but not this one. */
+    /**
+     * Forbids {@code PrintStream.printf} and {@code PrintStream.format} without a locale, because they format digits in
+     * the default locale. Error Prone's DefaultLocale check misses these two methods.
+     */
     @ArchTest
-    static final ArchRule nobody_printsInTheLocaleOfTheMachine = noClasses()
+    static final ArchRule noClass_printsInTheDefaultLocale = noClasses()
             .should()
             .callMethod(PrintStream.class, "printf", String.class, Object[].class)
             .orShould()
@@ -209,11 +217,11 @@ class ArchitectureTest {
             .orShould()
             .callMethod(Instant.class, "now");
 
-    private static boolean isNoFace(JavaClass type) {
+    private static boolean isNotApiClass(JavaClass type) {
         String name = type.getSimpleName();
         JavaClass outer = type.getEnclosingClass().orElse(type);
         return !(outer.getSimpleName().matches(".*(Service|Interceptor|Messages)")
-                || SEE_DESCRIPTORS.contains(outer.getSimpleName())
+                || DESCRIPTOR_READERS.contains(outer.getSimpleName())
                 || name.equals("GatewayService"));
     }
 

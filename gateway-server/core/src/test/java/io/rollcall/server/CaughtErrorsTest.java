@@ -14,36 +14,41 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whoever catches an {@code Error} asks what it means before anything else: a thread that goes on without memory is a
- * gateway that lies. By the source, since bytecode does not tell a catch clause from try-with-resources.
+ * Verifies that every catch block that can catch an {@code Error} checks for an {@code OutOfMemoryError}. A gateway
+ * that swallows that error may look healthy while it misbehaves. The test scans the source code, because bytecode does
+ * not distinguish a catch clause from try-with-resources.
  */
 class CaughtErrorsTest {
     private static final Pattern CATCH = Pattern.compile(
             "catch \\(([^)]*\\b(?:Error|Throwable|OutOfMemoryError)\\b[^)]*)\\) \\{(.*?)\\n\\s*\\}", Pattern.DOTALL);
 
-    /** Asks itself, throws it on, or hands it to what asks. */
-    private static final Pattern ASKS = Pattern.compile(
-            "OutOfMemory\\.end|throw e;|\\.refuse(Unbegun)?\\(e|refusalFor\\(e\\)|failedFor\\(e\\)|reply\\.failed\\(e\\)|onError\\(e\\)|halt\\.accept");
+    /**
+     * Matches a catch block that checks for an {@code OutOfMemoryError}, rethrows the caught error, or passes it to a
+     * method that performs the check.
+     */
+    private static final Pattern HANDLES_ERROR = Pattern.compile(
+            "OutOfMemory\\.exit|throw e;|\\.refuse(BeforeStart)?\\(e|refusalFor\\(e\\)|failedUnexpectedly\\(e\\)"
+                    + "|reply\\.failed\\(e\\)|onError\\(e\\)|halt\\.accept");
 
     @Test
-    void whoCatchesAnError_asksWhatItMeans() throws IOException {
-        List<String> silent = new ArrayList<>();
+    void caughtErrors_areCheckedForOutOfMemory() throws IOException {
+        List<String> unchecked = new ArrayList<>();
         int found = 0;
         try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
             for (Path file :
-                    files.filter(one -> one.toString().endsWith(".java")).toList()) {
-                Matcher each = CATCH.matcher(Files.readString(file));
-                while (each.find()) {
+                    files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                Matcher matcher = CATCH.matcher(Files.readString(file));
+                while (matcher.find()) {
                     found++;
-                    if (!ASKS.matcher(each.group(2)).find()) {
-                        silent.add(file + ": " + each.group());
+                    if (!HANDLES_ERROR.matcher(matcher.group(2)).find()) {
+                        unchecked.add(file + ": " + matcher.group());
                     }
                 }
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        assertThat(found).as("the pattern finds something").isGreaterThan(15);
-        assertThat(silent).isEmpty();
+        assertThat(found).as("number of catch clauses matched").isGreaterThan(15);
+        assertThat(unchecked).isEmpty();
     }
 }

@@ -24,7 +24,7 @@ class CloserTest {
         };
     }
 
-    private AutoCloseable breaking(String name, Error failure) {
+    private AutoCloseable failingWithError(String name, Error failure) {
         return () -> {
             closed.add(name);
             throw failure;
@@ -32,7 +32,7 @@ class CloserTest {
     }
 
     @Test
-    void whatWasOpenedLast_isClosedFirst() throws Exception {
+    void resources_areClosedInReverseOrder() throws Exception {
         AutoCloseable store = resource("store");
         closer.register(resource("directory"));
         assertThat(closer.register(store)).isSameAs(store);
@@ -50,11 +50,11 @@ class CloserTest {
     }
 
     @Test
-    void oneThatCannotBeClosed_keepsNoOtherFromIt_andNoFailureIsLost() {
+    void failingResources_doNotPreventClosingOthers_andAllFailuresAreReported() {
         IOException second = new IOException("second");
         Error third = new NoClassDefFoundError("third");
         closer.register(resource("directory"));
-        closer.register(breaking("audit", third));
+        closer.register(failingWithError("audit", third));
         closer.register(failing("store", second));
         closer.register(failing("port", new IllegalStateException("first")));
         assertThatThrownBy(closer::close)
@@ -65,9 +65,9 @@ class CloserTest {
     }
 
     @Test
-    void anError_isThrownAsItIs() {
+    void anError_isRethrownUnwrapped() {
         Error error = new NoClassDefFoundError("x");
-        closer.register(breaking("port", error));
+        closer.register(failingWithError("port", error));
         assertThatThrownBy(closer::close).isSameAs(error);
     }
 
@@ -79,14 +79,14 @@ class CloserTest {
     }
 
     @Test
-    void afterAFailure_whatClosingThrowsIsSuppressedInIt() {
+    void closeAfter_addsCloseFailuresAsSuppressed() {
         IOException failure = new IOException("the port is taken");
-        IllegalStateException onTheWay = new IllegalStateException("x");
+        IllegalStateException closeFailure = new IllegalStateException("x");
         closer.register(resource("directory"));
-        closer.register(failing("audit", onTheWay));
+        closer.register(failing("audit", closeFailure));
         closer.register(failing("port", failure));
         closer.closeAfter(failure);
         assertThat(closed).containsExactly("port", "audit", "directory");
-        assertThat(failure.getSuppressed()).containsExactly(onTheWay);
+        assertThat(failure.getSuppressed()).containsExactly(closeFailure);
     }
 }

@@ -28,16 +28,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Wherever a start fails, nothing of it is left: no thread, no lock, no write-ahead log, no audit log without its last
- * line. It fails at each place where it reads a clock, one after the other.
+ * Verifies that a failed startup leaves no thread, lock or write-ahead log behind, and that the audit log ends with a
+ * {@code gateway-stopped} event. To fail at many different points, the gateway is started repeatedly with a clock that
+ * throws on its first read, then on its second read, and so on.
  */
 class GatewayStartTest {
-    /** Of the threads that a gateway starts, and its console's web server. */
+    /**
+     * The name prefixes of all threads that are started by a gateway, including the threads of the console's web
+     * server.
+     */
     private static final List<String> OWN_THREADS = List.of(
             "gateway-", "registry-writer", "lease-sweeper", "audit-", "watchdog", "console-live", "qtp", "Scheduler-");
 
-    /** Where a start fails there are more; a test that finds fewer tries nothing. */
-    private static final int PLACES = 9;
+    /**
+     * The test makes startup fail at one point after another, and must find more than this number of failure points. A
+     * lower count would mean that the fault injection no longer works.
+     */
+    private static final int MIN_FAILURE_POINTS = 9;
 
     @TempDir
     private static Path certificates;
@@ -50,7 +57,7 @@ class GatewayStartTest {
     private List<Thread> before;
 
     @BeforeAll
-    static void mint() {
+    static void issueCertificates() {
         certs = DevCerts.in(certificates);
         certs.issue(NodeRange.of("alpha", 1, 1));
     }
@@ -75,14 +82,14 @@ class GatewayStartTest {
         return ConfigReader.read(certs.configuration(), all);
     }
 
-    private void assertNothingIsLeft() throws IOException {
-        await().alias("the threads end").until(() -> before.containsAll(ownThreads()));
+    private void assertNoLeaks() throws IOException {
+        await().alias("the gateway's threads terminate").until(() -> before.containsAll(ownThreads()));
         try (Stream<Path> files = Files.list(dataDir)) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .doesNotContain("registry.db-wal", "registry.db-shm");
         }
         assertThat(dataDir.resolve("audit/audit-000001.jsonl"))
-                .satisfiesAnyOf(none -> assertThat(none).doesNotExist(), ended -> assertThat(lastLine(ended))
+                .satisfiesAnyOf(none -> assertThat(none).doesNotExist(), existing -> assertThat(lastLine(existing))
                         .contains("\"gateway-stopped\""));
     }
 
@@ -99,27 +106,31 @@ class GatewayStartTest {
         try (Gateway gateway = Gateway.start(config())) {
             assertThat(gateway.address()).doesNotEndWith(":0");
         }
-        assertNothingIsLeft();
+        assertNoLeaks();
     }
 
     @Test
-    void whereverItFails_itUndoesWhatItDid() throws Exception {
+    void failureAtAnyPoint_releasesAllResources() throws Exception {
         int failed = 0;
         FailingClock clock;
-        int place = 1;
+        int failurePoint = 1;
         do {
-            clock = new FailingClock(place++);
+            clock = new FailingClock(failurePoint++);
             failed += startFails(clock) ? 1 : 0;
-            assertNothingIsLeft();
+            assertNoLeaks();
         } while (clock.hasFailed());
-        assertThat(failed).isGreaterThan(PLACES);
+        assertThat(failed).isGreaterThan(MIN_FAILURE_POINTS);
     }
 
-    /** Or it does without what failed: a namespace whose files are read just then is not served. */
+    /**
+     * Starts a gateway with the failing clock, and returns whether startup failed. Startup may succeed despite the
+     * injected error. For example, an error while a namespace's files are read only disables that namespace.
+     */
     private boolean startFails(FailingClock clock) throws IOException {
-        try (Gateway gateway = Gateway.start(config(), Collaborators.real().clocks(clock, clock::nanos))) {
-            clock.failNoMore();
-            assertThat(gateway.consoleAddress()).startsWith("https://");
+        try (Gateway gateway =
+                Gateway.start(config(), GatewayDependencies.defaults().withClocks(clock, clock::nanos))) {
+            clock.disarm();
+            assertThat(gateway.consoleUrl()).startsWith("https://");
             return false;
         } catch (NoClassDefFoundError injected) {
             assertThat(injected.getSuppressed()).isEmpty();
@@ -129,55 +140,58 @@ class GatewayStartTest {
 
     @Tag("long")
     @Test
-    void withTheNodesPortTaken_itUndoesWhatItDid() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-            assertThatThrownBy(() -> Gateway.start(config("port", Integer.toString(taken.getLocalPort()))))
-                    .hasMessageContaining("cannot listen on localhost:" + taken.getLocalPort());
+    void nodePortInUse_releasesAllResources() throws Exception {
+        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
+            assertThatThrownBy(() -> Gateway.start(config("port", Integer.toString(occupied.getLocalPort()))))
+                    .hasMessageContaining("cannot listen on localhost:" + occupied.getLocalPort());
         }
-        assertNothingIsLeft();
+        assertNoLeaks();
         assertStarts();
     }
 
     @Test
-    void withTheConsolesPortTaken_itUndoesWhatItDid() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-            assertThatThrownBy(() -> Gateway.start(config("console-port", Integer.toString(taken.getLocalPort()))))
-                    .hasMessageContaining("the console cannot listen on localhost:" + taken.getLocalPort())
+    void consolePortInUse_releasesAllResources() throws Exception {
+        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
+            assertThatThrownBy(() -> Gateway.start(config("console-port", Integer.toString(occupied.getLocalPort()))))
+                    .hasMessageContaining("the console cannot listen on localhost:" + occupied.getLocalPort())
                     .hasMessageContaining("--console-port");
         }
-        assertNothingIsLeft();
+        assertNoLeaks();
     }
 
     @Test
-    void withThePortForPrometheusTaken_itUndoesWhatItDid() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-            assertThatThrownBy(() -> Gateway.start(config("sd-port", Integer.toString(taken.getLocalPort()))))
-                    .hasMessageContaining("http_sd cannot listen on localhost:" + taken.getLocalPort())
+    void httpSdPortInUse_releasesAllResources() throws Exception {
+        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
+            assertThatThrownBy(() -> Gateway.start(config("sd-port", Integer.toString(occupied.getLocalPort()))))
+                    .hasMessageContaining("http_sd server cannot listen on localhost:" + occupied.getLocalPort())
                     .hasMessageContaining("--sd-port");
         }
-        assertNothingIsLeft();
+        assertNoLeaks();
     }
 
-    /** Once, on the thread that starts the gateway. */
+    /**
+     * A clock that throws an error on its n-th read, where n is {@code failurePoint}. Only reads by the thread that
+     * starts the gateway are counted.
+     */
     private static final class FailingClock extends Clock {
         private final Thread starter = Thread.currentThread();
-        private int left;
+        private int readsUntilFailure;
         private boolean hasFailed;
 
-        FailingClock(int place) {
-            this.left = place;
+        FailingClock(int failurePoint) {
+            this.readsUntilFailure = failurePoint;
         }
 
-        void failNoMore() {
-            left = 0;
+        void disarm() {
+            readsUntilFailure = 0;
         }
 
         boolean hasFailed() {
             return hasFailed;
         }
 
-        private void perhapsFail() {
-            if (Thread.currentThread() == starter && --left == 0) {
+        private void maybeFail() {
+            if (Thread.currentThread() == starter && --readsUntilFailure == 0) {
                 hasFailed = true;
                 throw new NoClassDefFoundError("in/a/Test");
             }
@@ -185,12 +199,12 @@ class GatewayStartTest {
 
         @Override
         public Instant instant() {
-            perhapsFail();
+            maybeFail();
             return Instant.now();
         }
 
         long nanos() {
-            perhapsFail();
+            maybeFail();
             return System.nanoTime();
         }
 

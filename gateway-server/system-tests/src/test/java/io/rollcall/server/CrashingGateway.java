@@ -7,51 +7,64 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The gateway, but it is gone in the middle of a commit, as if its machine were; the variable says where and which. */
+/**
+ * A main class that runs a gateway and crashes it during a store commit, to simulate a machine failure.
+ * {@link #CRASH_AT} selects which commit crashes, and at which point.
+ */
 public final class CrashingGateway {
-    /** Such as {@code AFTER_WRITE:7}: at the seventh commit. */
+    /**
+     * The environment variable that selects the crash. For example, {@code AFTER_WRITE:7} crashes after the seventh
+     * commit is written.
+     */
     public static final String CRASH_AT = "CRASH_AT";
 
     public static final int EXIT_CODE = 86;
 
-    /** Printed at {@link Point#BEFORE_WRITE}. */
+    /** The line that is printed when the commit blocks at {@link Point#BEFORE_WRITE}. */
     public static final String BLOCKED = "The commit is blocked";
 
     private final Point point;
-    private final AtomicInteger left;
+    private final AtomicInteger commitsLeft;
 
     private CrashingGateway(Point point, int commit) {
         this.point = point;
-        this.left = new AtomicInteger(commit);
+        this.commitsLeft = new AtomicInteger(commit);
     }
 
-    /** Where in the life of a commit. */
+    /** The point in a commit at which the gateway crashes. */
     public enum Point {
         /**
-         * Nothing of it is written. The commit blocks until the test kills the process, so that a premature reply has
-         * time to arrive. At the other points the process halts immediately, so that a delayed write is lost.
+         * Nothing has been written yet. The commit blocks here until the test kills the process. If the gateway has
+         * wrongly replied before writing, blocking allows enough time for that reply to reach the test.
+         *
+         * <p>At the other crash points, the process halts immediately. Any write that the gateway has wrongly postponed
+         * is then lost, which the test detects.
          */
         BEFORE_WRITE,
-        /** It is durable, and nobody has seen it. */
+        /** The changes have been written to the store but are not yet visible to readers. */
         AFTER_WRITE,
-        /** It is durable and visible, watchers may have been told, and the callers have not been answered. */
+        /**
+         * The changes have been written and are visible to readers, and watchers may have been notified. The callers
+         * that requested the changes have not received a reply yet.
+         */
         BEFORE_REPLY
     }
 
     public static void main(String[] arguments) {
-        String[] at = System.getenv(CRASH_AT).split(":");
-        CrashingGateway crash = new CrashingGateway(Point.valueOf(at[0]), Integer.parseInt(at[1]));
+        String[] spec = System.getenv(CRASH_AT).split(":");
+        CrashingGateway crash = new CrashingGateway(Point.valueOf(spec[0]), Integer.parseInt(spec[1]));
         Main.run(
                 arguments,
                 config -> Gateway.start(
                         config,
-                        Collaborators.real()
-                                .around(store -> crash.new CrashingStore(store))
-                                .last((namespace, after, entries) -> crash.passed(Point.BEFORE_REPLY))));
+                        GatewayDependencies.defaults()
+                                .withStoreDecorator(store -> crash.new CrashingStore(store))
+                                .withExtraListener(
+                                        (namespace, after, entries) -> crash.crashIfDue(Point.BEFORE_REPLY))));
     }
 
-    private void passed(Point here) {
-        if (here == point && left.decrementAndGet() == 0) {
+    private void crashIfDue(Point reached) {
+        if (reached == point && commitsLeft.decrementAndGet() == 0) {
             if (point == Point.BEFORE_WRITE) {
                 System.out.println(BLOCKED);
                 new Semaphore(0).acquireUninterruptibly();
@@ -67,9 +80,9 @@ public final class CrashingGateway {
 
         @Override
         public void commit(List<NamespaceChanges> batch) throws IOException {
-            passed(Point.BEFORE_WRITE);
+            crashIfDue(Point.BEFORE_WRITE);
             super.commit(batch);
-            passed(Point.AFTER_WRITE);
+            crashIfDue(Point.AFTER_WRITE);
         }
     }
 }

@@ -15,38 +15,48 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Does what {@link Main} does, without owning the process. The harness needs it for package-private access. */
+/**
+ * Starts a gateway as {@link Main} does, but inside the test JVM. This class is in the gateway's package because
+ * starting a gateway needs package-private access.
+ */
 public final class EmbeddedGateway {
-    /** The watchdog would halt the tests' JVM, so it must not mistake a slow machine for a hung thread. */
+    /**
+     * How long a gateway thread may be stuck before the watchdog halts the JVM. The limit is high so that it is never
+     * reached merely because the machine is slow.
+     */
     private static final int WATCHDOG_SECONDS = 600;
 
-    private final SimulatedHangUp hangUp = new SimulatedHangUp();
+    private final SimulatedHangUp sighup = new SimulatedHangUp();
     private final GatewayConfig config;
     private final Gateway gateway;
 
-    /** Applies the gateway's process-wide settings. Call it before any class of netty or TLS is loaded. */
+    /** Applies the gateway's process-wide settings. Must be called before any Netty or TLS class is loaded. */
     public static void configureJvm() {
         Main.configureJvm();
         DirectMemory.limit();
     }
 
-    /** Starts a gateway from command-line arguments. It throws what {@link Main} would print. */
+    /** Starts a gateway from command-line arguments. Startup errors are thrown instead of printed. */
     public EmbeddedGateway(List<String> arguments, Clock clock, Ticker ticker, UnaryOperator<RegistryStore> store)
             throws IOException {
         ConfigSource source = Arguments.parse(arguments.toArray(String[]::new)).orElseThrow();
         config = source.read();
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         gateway = Gateway.start(
-                config, Collaborators.real().clocks(clock, ticker).around(store).watchdogLimit(WATCHDOG_SECONDS));
-        gateway.follow(source, hangUp.signal());
+                config,
+                GatewayDependencies.defaults()
+                        .withClocks(clock, ticker)
+                        .withStoreDecorator(store)
+                        .watchdogLimit(WATCHDOG_SECONDS));
+        gateway.watchConfig(source, sighup.signal());
     }
 
     public String readyLine() {
         return Main.readyLine(gateway);
     }
 
-    public void hangUp() {
-        hangUp.raise();
+    public void sendSighup() {
+        sighup.raise();
     }
 
     public Duration sweepPeriod() {

@@ -13,69 +13,79 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gateway, but once a file is there one of its threads fails the next time it reads a clock: whatever a shared thread
- * does, it reads one that was given to the gateway. On an event loop, where a call shall be refused, only who asks for the
- * caller fails, not what is told of the refusal. What it does is told on standard output, where it begins.
+ * A main class that runs a gateway and makes selected threads fail once a trigger file exists. The failure is injected
+ * through the gateway's clocks, because all of the gateway's shared threads read a clock regularly. The line "failing
+ * now" is printed before each failure.
+ *
+ * <p>On an event loop thread, a clock read fails only while a caller is being authenticated. This lets the
+ * error-reporting code read the clock afterward. In mode {@link FailureMode#HEAP}, clock reads fail outside
+ * authentication as well.
  */
 public final class FailingGateway {
-    /** How the names of the threads begin that fail. */
+    /** The environment variable that selects which threads fail. Its value is a prefix of the thread names. */
     public static final String THREAD = "FAIL_THREAD";
 
-    /** See {@link How}. */
-    public static final String HOW = "FAIL_HOW";
+    /**
+     * The environment variable that selects the kind of failure. Its value is the name of a {@link FailureMode}
+     * constant.
+     */
+    public static final String MODE = "FAIL_HOW";
 
-    /** The file that has it begin. */
-    public static final String WHEN = "FAIL_WHEN";
+    /** The environment variable that holds the path of the trigger file. Failures begin once that file exists. */
+    public static final String TRIGGER_FILE = "FAIL_WHEN";
 
-    /** Seconds until a thread stands still for the watchdog. */
-    public static final String LIMIT = "FAIL_LIMIT";
+    /**
+     * The environment variable that sets the watchdog's timeout: a thread that is stuck for this many seconds is
+     * considered hung.
+     */
+    public static final String WATCHDOG_SECONDS = "FAIL_LIMIT";
 
     private final String thread = System.getenv(THREAD);
-    private final How how = How.valueOf(System.getenv(HOW));
-    private final boolean isWithinACall = "gateway-net".equals(thread) && how != How.HEAP;
-    private volatile boolean isTime;
+    private final FailureMode mode = FailureMode.valueOf(System.getenv(MODE));
+    private final boolean failsOnlyInAuthentication = "gateway-net".equals(thread) && mode != FailureMode.HEAP;
+    private volatile boolean isTriggered;
 
-    /** What befalls the thread. */
-    public enum How {
-        /** No room on the heap, each time. */
+    /** The kind of failure to inject. */
+    public enum FailureMode {
+        /** Every clock read fails as if the heap were exhausted. */
         HEAP(() -> {
             throw new OutOfMemoryError("Java heap space");
         }),
-        /** No direct memory, each time. */
+        /** Every clock read fails as if direct memory were exhausted. */
         DIRECT(() -> {
             throw new OutOfMemoryError("Cannot reserve 4194304 bytes of direct buffer memory (allocated: 1, limit: 2)");
         }),
-        /** A defect, each time. */
-        DEFECT(() -> {
+        /** Every clock read throws an error that simulates a bug. */
+        BUG(() -> {
             throw new StackOverflowError("in a test");
         }),
-        /** It does not return. */
+        /** The clock read never returns. */
         HANGS(() -> sleep(Long.MAX_VALUE)),
         /** The store's commits take five seconds. */
         SLOW_STORE(() -> {}),
-        /** Somebody fills the heap, and keeps the error to itself. */
+        /** A background thread fills the heap and swallows the {@link OutOfMemoryError}. */
         FULL_HEAP(() -> {});
 
         private final Runnable failure;
 
-        How(Runnable failure) {
+        FailureMode(Runnable failure) {
             this.failure = failure;
         }
     }
 
     public static void main(String[] arguments) {
         FailingGateway failing = new FailingGateway();
-        Thread waiter = new Thread(failing::awaitTime, "test");
+        Thread waiter = new Thread(failing::awaitTrigger, "test");
         waiter.setDaemon(true);
         waiter.start();
-        int limit = Integer.parseInt(System.getenv(LIMIT));
+        int limit = Integer.parseInt(System.getenv(WATCHDOG_SECONDS));
         Main.run(
                 arguments,
                 config -> Gateway.start(
                         config,
-                        Collaborators.real()
-                                .clocks(failing.new FailingClock(), failing::nanos)
-                                .around(store -> failing.new SlowStore(store))
+                        GatewayDependencies.defaults()
+                                .withClocks(failing.new FailingClock(), failing::nanos)
+                                .withStoreDecorator(store -> failing.new SlowStore(store))
                                 .watchdogLimit(limit)));
     }
 
@@ -87,53 +97,53 @@ public final class FailingGateway {
         }
     }
 
-    private void awaitTime() {
-        Path when = Path.of(System.getenv(WHEN));
-        while (!Files.exists(when)) {
+    private void awaitTrigger() {
+        Path triggerFile = Path.of(System.getenv(TRIGGER_FILE));
+        while (!Files.exists(triggerFile)) {
             try {
                 Thread.sleep(20);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         }
-        isTime = true;
-        if (how == How.FULL_HEAP) {
+        isTriggered = true;
+        if (mode == FailureMode.FULL_HEAP) {
             System.out.println("failing now");
-            List<byte[]> held = new ArrayList<>();
+            List<byte[]> retained = new ArrayList<>();
             for (int size = 1 << 20; size >= 1 << 10; size >>= 1) {
-                hold(held, size);
+                fillHeap(retained, size);
             }
             sleep(Long.MAX_VALUE);
-            held.clear();
+            retained.clear();
         }
     }
 
-    private static void hold(List<byte[]> held, int size) {
+    private static void fillHeap(List<byte[]> retained, int size) {
         try {
             while (true) {
-                held.add(new byte[size]);
+                retained.add(new byte[size]);
             }
         } catch (OutOfMemoryError full) {
-            Thread.onSpinWait(); // as a library might that catches everything
+            Thread.onSpinWait(); // Swallow the error, as a careless library might.
         }
     }
 
-    private void perhapsFail() {
-        if (isTime
+    private void maybeFail() {
+        if (isTriggered
                 && Thread.currentThread().getName().startsWith(thread)
-                && (!isWithinACall || isAskingForTheCaller())) {
+                && (!failsOnlyInAuthentication || isAuthenticating())) {
             System.out.println("failing now");
-            how.failure.run();
+            mode.failure.run();
         }
     }
 
-    private static boolean isAskingForTheCaller() {
+    private static boolean isAuthenticating() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".IdentityInterceptor")));
     }
 
     private long nanos() {
-        perhapsFail();
+        maybeFail();
         return System.nanoTime();
     }
 
@@ -142,7 +152,7 @@ public final class FailingGateway {
 
         @Override
         public Instant instant() {
-            perhapsFail();
+            maybeFail();
             return clock.instant();
         }
 
@@ -164,7 +174,7 @@ public final class FailingGateway {
 
         @Override
         public void commit(List<NamespaceChanges> batch) throws IOException {
-            if (isTime && how == How.SLOW_STORE) {
+            if (isTriggered && mode == FailureMode.SLOW_STORE) {
                 sleep(5);
             }
             super.commit(batch);

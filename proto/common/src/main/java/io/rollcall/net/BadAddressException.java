@@ -1,6 +1,6 @@
 package io.rollcall.net;
 
-/** Thrown when a text is not a host, or not a host and a port. */
+/** Thrown when a string cannot be parsed as a {@link Host}, a {@link HostPort} or a {@link Network}. */
 public final class BadAddressException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -16,7 +16,10 @@ public final class BadAddressException extends IllegalArgumentException {
         this.expected = expected;
     }
 
-    /** Returns the expected form, for callers that must not quote the input as the message does. */
+    /**
+     * Returns a description of the expected format. Unlike the exception's message, this description does not quote the
+     * input.
+     */
     public String expected() {
         return expected;
     }

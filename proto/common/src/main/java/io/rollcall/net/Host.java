@@ -7,23 +7,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts hosts to canonical form, without port and brackets.
+ * Converts hosts to a canonical form, which has no port and no brackets.
  *
  * <pre>
- *   node-7.example      as it is: a name is not looked up
- *   10.0.0.7            as it is
+ *   Input               Canonical form
+ *   node-7.example      unchanged; names are not resolved
+ *   10.0.0.7            unchanged
  *   [FD00:0:0::7]       fd00::7, the recommended form (RFC 5952 §4)
- *   ::ffff:10.0.0.7     10.0.0.7, the address that it stands for (RFC 4291 §2.5.5.2)
- *   fe80::1%eth0        as it is: a zone is valid only on a link-local address (RFC 4007 §6)
+ *   ::ffff:10.0.0.7     10.0.0.7, the mapped IPv4 address (RFC 4291 §2.5.5.2)
+ *   fe80::1%eth0        unchanged; only a link-local address may have a zone (RFC 4007 §6)
  * </pre>
  */
 public final class Host {
     private static final String EXPECTED = "an IP address or a host name";
 
-    /** No characters with a special meaning in a shell, page or log. */
+    /**
+     * Matches a valid host name. The pattern allows no characters that have a special meaning in a shell, in HTML or in
+     * a log file.
+     */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
 
-    // After such a first character the JDK never looks up a name.
+    // Matches text that may be an IPv6 address. The pattern requires the address to start with a hex digit or a colon,
+    // so that InetAddress.getByName() parses the text as a literal and never queries DNS.
     private static final Pattern IPV6 =
             Pattern.compile("(?<address>[0-9A-Fa-f:][0-9A-Fa-f:.]{1,44})(%(?<zone>[A-Za-z0-9._-]{1,32}))?");
 
@@ -37,7 +42,7 @@ public final class Host {
     /**
      * Returns the canonical form of a host name, an IPv4 address, or an IPv6 address with or without brackets.
      *
-     * @throws BadAddressException if it is none of these
+     * @throws BadAddressException if the text is none of these
      */
     public static String canonical(String text) {
         boolean bracketed = text.startsWith("[") && text.endsWith("]");
@@ -52,8 +57,9 @@ public final class Host {
     }
 
     /**
-     * Returns whether a canonical host is an IP address, which needs no look-up; one with a zone is not, since the zone
-     * means something on one machine only.
+     * Returns whether {@code canonical}, a host in canonical form, is an IP address and therefore needs no DNS lookup.
+     * Returns false for an IPv6 address with a zone, such as {@code fe80::1%eth0}, because the zone names a network
+     * interface on one particular machine.
      */
     public static boolean isIpAddress(String canonical) {
         return canonical.indexOf(':') < 0 ? IPV4.matcher(canonical).matches() : canonical.indexOf('%') < 0;
@@ -75,23 +81,28 @@ public final class Host {
             return of(address);
         }
         if (!address.isLinkLocalAddress()) {
-            throw new BadAddressException(text, "no zone, but on a link-local address, fe80::/10");
+            throw new BadAddressException(text, "no IPv6 zone; only link-local addresses may have a zone");
         }
         return of(address) + "%" + zone;
     }
 
-    /** Returns the canonical form of a socket's address, with its zone. */
+    /**
+     * Returns the canonical form of an address. If an IPv6 address has a zone, such as {@code %eth0}, the zone is kept.
+     */
     static String of(InetAddress address) {
         String text = address.getHostAddress();
         if (!(address instanceof Inet6Address)) {
             return text;
         }
         int zone = text.indexOf('%');
-        return recommended(address.getAddress()) + (zone < 0 ? "" : text.substring(zone));
+        return formatIpv6(address.getAddress()) + (zone < 0 ? "" : text.substring(zone));
     }
 
-    /** Formats by RFC 5952 §4: lower case, no leading zeros, the first longest run of two or more zeros as "::". */
-    private static String recommended(byte[] address) {
+    /**
+     * Formats an IPv6 address according to RFC 5952 §4, in lowercase and without leading zeros. The longest run of two
+     * or more zero groups is shortened to "::". If several runs are equally long, the first run is shortened.
+     */
+    private static String formatIpv6(byte[] address) {
         int[] groups = new int[GROUPS];
         for (int i = 0; i < GROUPS; i++) {
             groups[i] = ((address[2 * i] & 0xFF) << 8) | (address[2 * i + 1] & 0xFF);
@@ -109,11 +120,11 @@ public final class Host {
             }
         }
         return length < 2
-                ? joined(groups, 0, GROUPS)
-                : joined(groups, 0, begin) + "::" + joined(groups, begin + length, GROUPS);
+                ? joinGroups(groups, 0, GROUPS)
+                : joinGroups(groups, 0, begin) + "::" + joinGroups(groups, begin + length, GROUPS);
     }
 
-    private static String joined(int[] groups, int from, int to) {
+    private static String joinGroups(int[] groups, int from, int to) {
         StringBuilder text = new StringBuilder();
         for (int i = from; i < to; i++) {
             text.append(i == from ? "" : ":").append(Integer.toHexString(groups[i]));

@@ -7,23 +7,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The IP addresses that share their first bits: {@code 10.0.0.0/8}, {@code fd00::/8} (RFC 4632 §3.1, RFC 4291 §2.3), or one
- * address.
+ * An IP network in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8} (RFC 4632 §3.1, RFC 4291 §2.3), or a
+ * single address.
  *
- * @param first an address of it
- * @param bits how many bits its addresses share: at most 32, or 128 with IPv6
+ * @param baseAddress any address in the network
+ * @param bits the prefix length, at most 32 for IPv4 and 128 for IPv6
  */
-public record Network(InetAddress first, int bits) {
-    private static final Pattern TEXT = Pattern.compile("(?<address>[^/]*)(/(?<bits>[0-9]{1,3}))?");
+public record Network(InetAddress baseAddress, int bits) {
+    private static final Pattern PATTERN = Pattern.compile("(?<address>[^/]*)(/(?<bits>[0-9]{1,3}))?");
 
     /**
-     * Parses an address with or without the number of bits.
+     * Parses an IP address with an optional prefix length. Host names are not resolved.
      *
-     * @throws BadAddressException if the text is neither; names are not looked up
+     * @throws BadAddressException if the text is not an IP address or a network
      */
     public static Network parse(String text) {
         String expected = "an IP address or a network, such as 10.0.0.0/8";
-        Matcher parts = TEXT.matcher(text);
+        Matcher parts = PATTERN.matcher(text);
         if (!parts.matches()) {
             throw new BadAddressException(text, expected);
         }
@@ -38,20 +38,20 @@ public record Network(InetAddress first, int bits) {
             throw new BadAddressException(text, expected, e);
         }
         String bits = parts.group("bits");
-        int most = bitsOf(address);
-        int shared = bits == null ? most : Integer.parseInt(bits);
-        if (shared > most) {
-            throw new BadAddressException(text, "at most " + most + " bits");
+        int maxBits = bitsOf(address);
+        int prefixLength = bits == null ? maxBits : Integer.parseInt(bits);
+        if (prefixLength > maxBits) {
+            throw new BadAddressException(text, "a prefix length of at most " + maxBits + " bits");
         }
-        return new Network(address, shared);
+        return new Network(address, prefixLength);
     }
 
-    /** Returns whether the address is one of them. */
+    /** Returns whether the address is in this network. */
     public boolean contains(InetAddress address) {
-        return bitsOf(address) == bitsOf(first) && shared(address).equals(shared(first));
+        return bitsOf(address) == bitsOf(baseAddress) && prefixOf(address).equals(prefixOf(baseAddress));
     }
 
-    private BigInteger shared(InetAddress address) {
+    private BigInteger prefixOf(InetAddress address) {
         return new BigInteger(1, address.getAddress()).shiftRight(bitsOf(address) - bits);
     }
 
@@ -61,6 +61,6 @@ public record Network(InetAddress first, int bits) {
 
     @Override
     public String toString() {
-        return Host.of(first) + "/" + bits;
+        return Host.of(baseAddress) + "/" + bits;
     }
 }

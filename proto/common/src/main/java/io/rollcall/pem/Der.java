@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The part of DER (X.690) that is needed to wrap a key. */
+/** Encodes and decodes the small subset of DER (X.690) that is needed to convert a private key to PKCS#8. */
 final class Der {
     static final int INTEGER = 0x02;
     static final int OCTET_STRING = 0x04;
@@ -15,7 +15,7 @@ final class Der {
 
     private Der() {}
 
-    /** Encodes a value with this tag and these concatenated parts. */
+    /** Encodes a DER value with the given tag. The value's content is the concatenation of {@code parts}. */
     static byte[] of(int tag, byte[]... parts) {
         int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -30,7 +30,8 @@ final class Der {
             out.write(length >> 8);
             out.write(length);
         } else {
-            throw new IllegalArgumentException("no key is that long: " + length);
+            throw new IllegalArgumentException(
+                    "cannot encode a DER value of " + length + " bytes (expected: at most 65535)");
         }
         for (byte[] part : parts) {
             out.writeBytes(part);
@@ -39,43 +40,46 @@ final class Der {
     }
 
     /**
-     * Returns the content of the first member of a sequence with this tag; empty if there is none or the sequence is
-     * damaged.
+     * Searches a DER sequence for the first element with the given tag, and returns that element's content. Returns
+     * empty if there is no such element or the sequence is malformed.
      */
-    static Optional<byte[]> member(byte[] sequence, int tag) {
-        int[] bounds = content(sequence, 0);
+    static Optional<byte[]> findElement(byte[] sequence, int tag) {
+        int[] bounds = contentBounds(sequence, 0);
         if (bounds.length == 0 || (sequence[0] & 0xFF) != SEQUENCE) {
             return Optional.empty();
         }
-        int at = bounds[0];
+        int offset = bounds[0];
         int end = bounds[1];
-        while (at < end) {
-            int[] member = content(sequence, at);
+        while (offset < end) {
+            int[] member = contentBounds(sequence, offset);
             if (member.length == 0) {
                 return Optional.empty();
             }
-            if ((sequence[at] & 0xFF) == tag) {
+            if ((sequence[offset] & 0xFF) == tag) {
                 return Optional.of(Arrays.copyOfRange(sequence, member[0], member[1]));
             }
-            at = member[1];
+            offset = member[1];
         }
         return Optional.empty();
     }
 
-    /** Returns the start and end of the content of the value at this offset; empty if it does not fit. */
-    private static int[] content(byte[] der, int at) {
-        if (at + 2 > der.length) {
+    /**
+     * Parses the header of the DER value that starts at {@code offset}. Returns the start and end offsets of the
+     * value's content, or an empty array if the value is truncated or malformed.
+     */
+    private static int[] contentBounds(byte[] der, int offset) {
+        if (offset + 2 > der.length) {
             return new int[0];
         }
-        int first = der[at + 1] & 0xFF;
-        int extra = first < 0x80 ? 0 : first - 0x80;
-        int begin = at + 2 + extra;
-        if (extra > 2 || first == 0x80 || begin > der.length) {
+        int first = der[offset + 1] & 0xFF;
+        int lengthBytes = first < 0x80 ? 0 : first - 0x80;
+        int begin = offset + 2 + lengthBytes;
+        if (lengthBytes > 2 || first == 0x80 || begin > der.length) {
             return new int[0];
         }
-        int length = extra == 0 ? first : 0;
-        for (int i = 0; i < extra; i++) {
-            length = (length << 8) | (der[at + 2 + i] & 0xFF);
+        int length = lengthBytes == 0 ? first : 0;
+        for (int i = 0; i < lengthBytes; i++) {
+            length = (length << 8) | (der[offset + 2 + i] & 0xFF);
         }
         return begin + length > der.length ? new int[0] : new int[] {begin, begin + length};
     }

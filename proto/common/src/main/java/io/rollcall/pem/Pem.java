@@ -12,66 +12,67 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads PEM files as issuers write them (RFC 7468): skips text and blocks of other kinds. Blocks of the requested kind
- * must be intact. Any thread.
+ * Reads PEM files (RFC 7468). Surrounding text and blocks of other types are skipped, but blocks of the requested type
+ * must be intact. Thread-safe.
  */
 public final class Pem {
-    // The second is an older name (RFC 7468 §5.1); the third holds several certificates.
+    // "X509 CERTIFICATE" is a legacy label (RFC 7468 §5.1). A "PKCS7" block can contain several certificates.
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
     private static final Set<String> REVOCATION_LISTS = Set.of("X509 CRL", "CRL");
     private static final int DER_SEQUENCE = 0x30;
 
     private Pem() {}
 
-    /** Reads all objects of one block. */
+    /** Decodes the certificates or revocation lists in the DER content of one PEM block. */
     private interface Decoder {
         Collection<?> decode(CertificateFactory factory, ByteArrayInputStream der) throws GeneralSecurityException;
     }
 
     /**
-     * Returns all certificates, in the order of the file; at least one. PEM, or a single DER object.
+     * Parses the content of a file and returns all its certificates, in file order. The content may be PEM or a single
+     * DER object.
      *
-     * @throws PemException if there is none, or one cannot be read
+     * @throws PemException if there is no certificate, or if a certificate cannot be parsed
      */
     public static List<X509Certificate> certificates(byte[] content) throws PemException {
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Object found : all(content, CERTIFICATES, "certificate", CertificateFactory::generateCertificates)) {
+        for (Object found : decodeAll(content, CERTIFICATES, "certificate", CertificateFactory::generateCertificates)) {
             certificates.add((X509Certificate) found);
         }
         if (certificates.isEmpty()) {
-            throw new PemException("holds no certificate (expected PEM, 'BEGIN CERTIFICATE'"
-                    + PemBlock.found(PemBlock.all(content)) + ")");
+            throw new PemException("contains no certificate (expected a 'BEGIN CERTIFICATE' PEM block"
+                    + PemBlock.describeLabels(PemBlock.all(content)) + ")");
         }
         return List.copyOf(certificates);
     }
 
     /**
-     * Returns all certificate revocation lists, in the order of the file; at least one. PEM, or a single DER object.
+     * Returns all certificate revocation lists (CRLs) in file order. The content may be PEM or a single DER object.
      *
-     * @throws PemException if there is none, or one cannot be read
+     * @throws PemException if there is no CRL, or if a CRL cannot be parsed
      */
     public static List<X509CRL> revocationLists(byte[] content) throws PemException {
         List<X509CRL> lists = new ArrayList<>();
-        for (Object found : all(content, REVOCATION_LISTS, "revocation list", CertificateFactory::generateCRLs)) {
+        for (Object found : decodeAll(content, REVOCATION_LISTS, "revocation list", CertificateFactory::generateCRLs)) {
             lists.add((X509CRL) found);
         }
         if (lists.isEmpty()) {
-            throw new PemException("holds no revocation list (expected 'BEGIN X509 CRL', or DER"
-                    + PemBlock.found(PemBlock.all(content)) + ")");
+            throw new PemException("contains no revocation list (expected DER or a 'BEGIN X509 CRL' PEM block"
+                    + PemBlock.describeLabels(PemBlock.all(content)) + ")");
         }
         return List.copyOf(lists);
     }
 
     /**
-     * Returns the first private key without password: EC, RSA or Ed25519, in PKCS#8, SEC1 or PKCS#1.
+     * Returns the first unencrypted private key. Supports EC, RSA and Ed25519 keys in PKCS#8, SEC1 or PKCS#1 format.
      *
-     * @throws PemException if there is none; the message does not quote the file
+     * @throws PemException if there is no usable key; the message never includes key material
      */
     public static PrivateKey privateKey(byte[] content) throws PemException {
         return PrivateKeyBlock.read(PemBlock.all(content));
     }
 
-    private static List<Object> all(byte[] content, Set<String> labels, String what, Decoder decoder)
+    private static List<Object> decodeAll(byte[] content, Set<String> labels, String typeName, Decoder decoder)
             throws PemException {
         List<PemBlock> blocks = PemBlock.all(content);
         List<Object> found = new ArrayList<>();
@@ -82,18 +83,19 @@ public final class Pem {
         for (PemBlock block : blocks) {
             if (labels.contains(block.label())) {
                 number++;
-                String damaged = "is damaged: its " + what + " " + number + ", in line " + block.line();
-                found.addAll(decode(block.der(), damaged, decoder));
+                String errorPrefix =
+                        "is damaged: cannot parse " + typeName + " number " + number + " at line " + block.line();
+                found.addAll(decode(block.der(), errorPrefix, decoder));
             }
         }
         return found;
     }
 
-    private static Collection<?> decode(byte[] der, String damaged, Decoder decoder) throws PemException {
+    private static Collection<?> decode(byte[] der, String errorPrefix, Decoder decoder) throws PemException {
         try {
             return decoder.decode(CertificateFactory.getInstance("X.509"), new ByteArrayInputStream(der));
         } catch (GeneralSecurityException e) {
-            throw new PemException(damaged + ": " + e.getMessage(), e);
+            throw new PemException(errorPrefix + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.rollcall.pem;
 
-/** Thrown when a file has the wrong content. The message continues a sentence that begins with the file's name. */
+/**
+ * Thrown when a file does not have the expected content. Callers prepend the file name to the message, as in "key.pem
+ * contains no private key".
+ */
 public final class PemException extends Exception {
     private static final long serialVersionUID = 1;
 

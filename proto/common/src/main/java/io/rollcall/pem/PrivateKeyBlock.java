@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a private key from a PEM block. The JDK reads only PKCS#8, so the two older forms, which cert-manager, step-ca
- * and openssl 1 write by default, are wrapped in it.
+ * Reads a private key from a PEM block. The JDK supports only PKCS#8, so keys in the legacy SEC1 and PKCS#1 formats are
+ * converted to PKCS#8 first. cert-manager, step-ca and OpenSSL 1 write the legacy formats by default.
  *
  * <pre>
- *   PRIVATE KEY       PKCS#8 (RFC 5958)   as it is
- *   EC PRIVATE KEY    SEC1 (RFC 5915)     its curve inside, or in a separate block EC PARAMETERS
+ *   PRIVATE KEY       PKCS#8 (RFC 5958)   used unchanged
+ *   EC PRIVATE KEY    SEC1 (RFC 5915)     the curve is in the key or in a separate EC PARAMETERS block
  *   RSA PRIVATE KEY   PKCS#1 (RFC 8017)
  * </pre>
  */
@@ -23,7 +23,7 @@ final class PrivateKeyBlock {
     private static final String SEC1 = "EC PRIVATE KEY";
     private static final String PKCS1 = "RSA PRIVATE KEY";
     private static final String CURVE = "EC PARAMETERS";
-    private static final List<String> KINDS = List.of("EC", "RSA", "Ed25519");
+    private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
 
     private static final byte[] VERSION_0 = {0};
     private static final byte[] EC_PUBLIC_KEY = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 2, 1}; // RFC 5480 §2.1.1
@@ -34,19 +34,20 @@ final class PrivateKeyBlock {
     private PrivateKeyBlock() {}
 
     static PrivateKey read(List<PemBlock> blocks) throws PemException {
-        boolean isProtected = false;
+        boolean isEncrypted = false;
         for (PemBlock block : blocks) {
             if (block.label().equals("ENCRYPTED PRIVATE KEY") || block.body().contains("Proc-Type: 4,ENCRYPTED")) {
-                isProtected = true;
+                isEncrypted = true;
             } else if (List.of(PKCS8, SEC1, PKCS1).contains(block.label())) {
                 return decode(block, blocks);
             }
         }
         throw new PemException(
-                isProtected
-                        ? "holds a private key with a password (expected one without;"
-                                + " 'openssl pkey -in OLD -out NEW' takes it off)"
-                        : "holds no private key (expected PEM, 'BEGIN PRIVATE KEY'" + PemBlock.found(blocks) + ")");
+                isEncrypted
+                        ? "contains an encrypted private key, which is not supported;"
+                                + " decrypt it with 'openssl pkey -in OLD -out NEW'"
+                        : "contains no private key (expected a 'BEGIN PRIVATE KEY' PEM block"
+                                + PemBlock.describeLabels(blocks) + ")");
     }
 
     private static PrivateKey decode(PemBlock block, List<PemBlock> blocks) throws PemException {
@@ -59,8 +60,8 @@ final class PrivateKeyBlock {
                 default -> encoded;
             };
             PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(pkcs8);
-            for (String kind : KINDS) {
-                Optional<PrivateKey> key = keyOf(kind, spec);
+            for (String algorithm : ALGORITHMS) {
+                Optional<PrivateKey> key = keyOf(algorithm, spec);
                 if (key.isPresent()) {
                     return key.get();
                 }
@@ -69,11 +70,11 @@ final class PrivateKeyBlock {
             Arrays.fill(encoded, (byte) 0);
             Arrays.fill(pkcs8, (byte) 0);
         }
-        throw new PemException("holds no usable private key: the block '" + block.label() + "' in line " + block.line()
-                + " is damaged, or of another kind (expected one of " + KINDS + ")");
+        throw new PemException("contains no usable private key: the block '" + block.label() + "' at line "
+                + block.line() + " is damaged or has an unsupported key type (expected one of " + ALGORITHMS + ")");
     }
 
-    /** PrivateKeyInfo, RFC 5208 §5. */
+    /** Wraps a key in a PKCS#8 PrivateKeyInfo structure (RFC 5208 §5). */
     private static byte[] wrap(byte[] algorithm, byte[] parameters, byte[] key) {
         return Der.of(
                 Der.SEQUENCE,
@@ -82,25 +83,32 @@ final class PrivateKeyBlock {
                 Der.of(Der.OCTET_STRING, key));
     }
 
-    /** Returns the curve in the key (its optional member [0]), else that of the block that openssl writes before it. */
+    /**
+     * Returns the DER-encoded curve of a SEC1 key. The curve is read from the key's optional {@code parameters} field
+     * (tag [0]). If that field is absent, the curve is read from the EC PARAMETERS block that OpenSSL writes before the
+     * key.
+     */
     private static byte[] curve(byte[] sec1, List<PemBlock> blocks) throws PemException {
-        Optional<byte[]> inside = Der.member(sec1, Der.CONTEXT_0);
-        if (inside.isPresent()) {
-            return inside.get();
+        Optional<byte[]> embedded = Der.findElement(sec1, Der.CONTEXT_0);
+        if (embedded.isPresent()) {
+            return embedded.get();
         }
         for (PemBlock block : blocks) {
             if (block.label().equals(CURVE)) {
                 return block.der();
             }
         }
-        throw new PemException("holds an EC private key without its curve (expected a block '" + CURVE
-                + "' beside it; 'openssl pkcs8 -topk8 -nocrypt' writes both)");
+        throw new PemException("contains an EC private key without its curve (expected an '" + CURVE
+                + "' block in the same file); convert it with 'openssl pkcs8 -topk8 -nocrypt'");
     }
 
-    /** Decodes a key; empty for another kind: PKCS#8 names the kind, and each factory accepts only its own. */
-    private static Optional<PrivateKey> keyOf(String kind, PKCS8EncodedKeySpec spec) {
+    /**
+     * Tries to decode the key as a key of the given algorithm. Returns empty if the key is malformed or belongs to a
+     * different algorithm.
+     */
+    private static Optional<PrivateKey> keyOf(String algorithm, PKCS8EncodedKeySpec spec) {
         try {
-            return Optional.of(KeyFactory.getInstance(kind).generatePrivate(spec));
+            return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(spec));
         } catch (GeneralSecurityException e) {
             return Optional.empty();
         }

@@ -1,4 +1,7 @@
-/** Reads PEM files of real issuers, using only the JDK; shared by the gateway, its console and its client. */
+/**
+ * Reads certificates, private keys and revocation lists from PEM files, in the formats that common tools produce. This
+ * package uses only the JDK, and is shared by the gateway, the console and the client.
+ */
 @NullMarked
 package io.rollcall.pem;
 

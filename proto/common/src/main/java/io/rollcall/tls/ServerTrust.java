@@ -12,76 +12,84 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The CAs trusted for an https server: only those of a file, or those of the JVM. Immutable; any thread. */
+/**
+ * The CAs to trust when verifying the certificate of an HTTPS server. These are either the CAs loaded from a file or
+ * the JVM's default CAs, never both. Immutable and thread-safe.
+ */
 public final class ServerTrust {
-    /** Trust in the CAs that the JVM trusts. */
-    public static final ServerTrust OF_THE_JVM =
+    /** Trusts the CAs in the JVM's default trust store. */
+    public static final ServerTrust JVM_DEFAULT =
             new ServerTrust("the trust store of the gateway's JVM", List.of(), Optional.empty());
 
     private final String source;
     private final List<X509Certificate> authorities;
-    private final Optional<SSLContext> tls;
-    private final Optional<SSLSocketFactory> sockets;
+    private final Optional<SSLContext> sslContext;
+    private final Optional<SSLSocketFactory> socketFactory;
 
-    private ServerTrust(String source, List<X509Certificate> authorities, Optional<SSLContext> tls) {
+    private ServerTrust(String source, List<X509Certificate> authorities, Optional<SSLContext> sslContext) {
         this.source = source;
         this.authorities = authorities;
-        this.tls = tls;
-        this.sockets = tls.map(SSLContext::getSocketFactory); // one object: connections are kept for each
+        this.sslContext = sslContext;
+        // Create the socket factory only once, because the JDK reuses an HTTPS connection only for requests that use
+        // the same factory instance.
+        this.socketFactory = sslContext.map(SSLContext::getSocketFactory);
     }
 
     /**
-     * Returns trust in these CAs and in no others.
+     * Returns an instance that trusts only the given CAs.
      *
-     * @param source where they were read, for messages
-     * @throws GeneralSecurityException if the JDK cannot use one of them
+     * @param source a description of where the CAs were loaded from, for error messages
+     * @throws GeneralSecurityException if the JDK cannot use one of the CAs
      */
     public static ServerTrust in(String source, List<X509Certificate> authorities) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {
             store.load(null, null);
         } catch (IOException e) {
-            throw new IllegalStateException("an empty key store reads nothing", e);
+            throw new IllegalStateException("cannot initialize an empty key store", e);
         }
         for (int i = 0; i < authorities.size(); i++) {
             store.setCertificateEntry("ca-" + i, authorities.get(i));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        return new ServerTrust(source, List.copyOf(authorities), Optional.of(tls));
+        SSLContext sslContext = SSLContext.getInstance("TLS");
+        sslContext.init(null, trust.getTrustManagers(), null);
+        return new ServerTrust(source, List.copyOf(authorities), Optional.of(sslContext));
     }
 
-    /** Returns the CAs; empty: the JVM's. */
+    /** Returns the trusted CAs, or an empty list if the JVM's default trust store is used. */
     public List<X509Certificate> authorities() {
         return authorities;
     }
 
-    /** Returns TLS for clients of such a server; empty: the JVM's default. */
-    public Optional<SSLContext> tls() {
-        return tls;
-    }
-
-    /** Returns the sockets of {@link #tls}; always the same object. */
-    public Optional<SSLSocketFactory> sockets() {
-        return sockets;
+    /** Returns the TLS context for connecting to the server, or empty if the JVM's default should be used. */
+    public Optional<SSLContext> sslContext() {
+        return sslContext;
     }
 
     /**
-     * Explains a failed handshake to operators.
-     *
-     * @param setting that names the file with the CAs of this server
+     * Returns the socket factory of {@link #sslContext()}, or empty if the JVM's default should be used. Every call
+     * returns the same factory instance.
      */
-    public IOException explained(SSLException failure, String setting) {
+    public Optional<SSLSocketFactory> socketFactory() {
+        return socketFactory;
+    }
+
+    /**
+     * Wraps a handshake failure in an exception whose message is suitable for operators.
+     *
+     * @param setting the name of the setting that specifies the CA file for this server
+     */
+    public IOException explain(SSLException failure, String setting) {
         Throwable cause = failure;
         while (cause.getCause() != null && !(cause instanceof CertPathBuilderException)) {
             cause = cause.getCause();
         }
-        String why = cause instanceof CertPathBuilderException
-                ? "no CA in " + source + " vouches for its server's certificate; " + setting
-                        + " names the file of its CA"
-                : "its server's TLS is not accepted: " + cause.getMessage();
-        return new IOException(why, failure);
+        String message = cause instanceof CertPathBuilderException
+                ? "no CA in " + source + " issued the server's certificate; set " + setting
+                        + " to the file that contains the server's CA"
+                : "TLS handshake with the server failed: " + cause.getMessage();
+        return new IOException(message, failure);
     }
 }

@@ -1,4 +1,4 @@
-/** Decides which servers are trusted, using only the JDK; shared by the gateway and its console. */
+/** Configures which TLS servers are trusted, using only the JDK. Shared by the gateway and the console. */
 @NullMarked
 package io.rollcall.tls;
 

@@ -11,14 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Hosts and ports as people and machines write them.
- *
- * <p>Planted bugs: the last of two equal runs of zeros shortened; one zero shortened; brackets left out of the text; brackets
- * around a name accepted; a zone accepted on every address.
- */
 class HostPortTest {
-    private static final int DEFAULT = 8090;
+    private static final int DEFAULT_PORT = 8090;
 
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource({
@@ -40,14 +34,14 @@ class HostPortTest {
         "[64:ff9b::10.0.0.7], [64:ff9b::a00:7]:8090",
         "[fe80::1%eth0]:8090, [fe80::1%eth0]:8090",
     })
-    void anAddress_isReadAndWrittenInOneForm(String text, String written) {
-        HostPort read = HostPort.parse(text, DEFAULT);
+    void anAddress_isParsedAndFormattedCanonically(String text, String formatted) {
+        HostPort parsed = HostPort.parse(text, DEFAULT_PORT);
 
-        assertThat(read).hasToString(written);
-        assertThat(HostPort.parse(written, 1)).as("read again").isEqualTo(read);
-        assertThat(new HostPort(read.host(), read.port()))
+        assertThat(parsed).hasToString(formatted);
+        assertThat(HostPort.parse(formatted, 1)).as("parsed again").isEqualTo(parsed);
+        assertThat(new HostPort(parsed.host(), parsed.port()))
                 .as("without brackets")
-                .isEqualTo(read);
+                .isEqualTo(parsed);
     }
 
     @ParameterizedTest(name = "[{index}] {0}")
@@ -72,7 +66,7 @@ class HostPortTest {
                 "[12345::], an IP address or a host name",
                 "[fe80::1%e/0], an IP address or a host name",
                 "[fe80::1%], an IP address or a host name",
-                "[fd00::7%eth0], \"no zone, but on a link-local address, fe80::/10\"",
+                "[fd00::7%eth0], \"no IPv6 zone; only link-local addresses may have a zone\"",
                 "::1, an IPv6 address in brackets",
                 "fd00::7:5000, an IPv6 address in brackets",
                 "[fd00::7, host:port",
@@ -86,8 +80,8 @@ class HostPortTest {
                 "localhost:\u0661, host:port",
                 "localhost:123456, host:port",
             })
-    void whatIsNone_isRefused_sayingWhatWasExpected(String text, String expected) {
-        assertThatThrownBy(() -> HostPort.parse(text, DEFAULT))
+    void anInvalidAddress_isRefusedWithTheExpectedFormat(String text, String expected) {
+        assertThatThrownBy(() -> HostPort.parse(text, DEFAULT_PORT))
                 .isInstanceOfSatisfying(BadAddressException.class, bad -> assertThat(bad.expected())
                         .isEqualTo(expected))
                 .hasMessageEndingWith("' (expected: " + expected + ")");
@@ -96,18 +90,18 @@ class HostPortTest {
     @ParameterizedTest
     @ValueSource(strings = {"localhost:0", "[::1]:65536", "localhost:99999"})
     void aPortOutOfRange_isRefused(String text) {
-        assertThatThrownBy(() -> HostPort.parse(text, DEFAULT))
-                .hasMessage("'" + text + "' (expected: a port in 1..65535)");
+        assertThatThrownBy(() -> HostPort.parse(text, DEFAULT_PORT))
+                .hasMessage("'" + text + "' (expected: a port from 1 to 65535)");
     }
 
     @ParameterizedTest
     @CsvSource({"fd00::7, fd00::7", "[FD00:0::7], fd00::7", "10.0.0.7, 10.0.0.7", "node-7, node-7"})
-    void aHostAlone_isReadWithAndWithoutBrackets(String text, String host) {
+    void aHostWithoutAPort_isParsedWithOrWithoutBrackets(String text, String host) {
         assertThat(Host.canonical(text)).isEqualTo(host);
     }
 
     @Test
-    void aSocketsAddress_isWrittenWithItsZone_andWithoutALookUp() throws Exception {
+    void aSocketAddress_isFormattedWithItsZone_withoutADnsLookup() throws Exception {
         byte[] linkLocal = InetAddress.getByName("fe80::1").getAddress();
         assertThat(HostPort.text(new InetSocketAddress(Inet6Address.getByAddress(null, linkLocal, 3), 5000)))
                 .isEqualTo("[fe80::1%3]:5000");
@@ -131,7 +125,7 @@ class HostPortTest {
         "10.0.0.07, false",
         "10.0.0.7.example, false",
     })
-    void anIpAddress_needsNoLookUp(String host, boolean isIpAddress) {
+    void isIpAddress_acceptsOnlyLiteralsWithoutAZone(String host, boolean isIpAddress) {
         assertThat(Host.isIpAddress(Host.canonical(host))).isEqualTo(isIpAddress);
     }
 }

@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Planted bugs: a bit too many compared, or one too few; addresses of the other family taken for equal. */
 class NetworkTest {
     @ParameterizedTest
     @CsvSource({
@@ -28,7 +27,8 @@ class NetworkTest {
         "::ffff:10.0.0.7, 10.0.0.7, true",
         "::1/128, ::2, false",
     })
-    void itContains_whatSharesItsBits(String network, String address, boolean isContained) throws Exception {
+    void contains_matchesAddressesWithTheSamePrefix(String network, String address, boolean isContained)
+            throws Exception {
         assertThat(Network.parse(network).contains(InetAddress.getByName(address)))
                 .isEqualTo(isContained);
     }
@@ -36,12 +36,12 @@ class NetworkTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "balancer.example", "10.0.0.0/33", "fd00::/129", "10.0.0.0/", "10.0.0.0/8/8", "10.0.0/8"})
-    void whatIsNone_isRefused(String text) {
+    void anInvalidNetwork_isRefused(String text) {
         assertThatThrownBy(() -> Network.parse(text)).isInstanceOf(BadAddressException.class);
     }
 
     @Test
-    void itsText_canBeParsed() {
+    void toString_returnsCanonicalCidrNotation() {
         assertThat(Network.parse("FD00:0::/8")).hasToString("fd00::/8");
         assertThat(Network.parse("10.0.0.7")).hasToString("10.0.0.7/32");
     }

@@ -26,47 +26,61 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** One node as a process: registers, stays, and takes part in a toy {@link Election}. */
+/**
+ * The main class of one demo node. The node registers with the gateway and takes part in a toy leader {@link Election}.
+ */
 @Command(
         name = "demo-node",
         mixinStandardHelpOptions = true,
-        description = "A node that registers with the gateway and takes part in a toy election.",
+        description = "Runs a node that registers with the gateway and takes part in a toy election.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:ended in good order",
-            "1:refused by the gateway, or it was away for too long",
-            "2:wrong usage or credentials",
-            "3:another process registered as this node, or it was removed"
+            "0:success",
+            "1:the gateway refused the node or was unavailable for too long",
+            "2:invalid arguments or credentials",
+            "3:the node was replaced by another process or removed"
         })
 public final class DemoNode implements Callable<Integer> {
 
     private static final Logger log = LoggerFactory.getLogger(DemoNode.class);
-    private static final int OVER = 3;
+    private static final int EXIT_SESSION_ENDED = 3;
 
     @Option(
             names = "--target",
             split = ",",
             defaultValue = "localhost:8090",
-            description = "the gateway's addresses (${DEFAULT-VALUE})")
+            description = "Comma-separated gateway addresses. Default: ${DEFAULT-VALUE}.")
     private List<String> targets = List.of();
 
-    @Option(names = "--certs", required = true, description = "cert.pem, key.pem and token.jwt: DIR/<ns>/node-<id>")
+    @Option(
+            names = "--certs",
+            required = true,
+            description = "Directory with cert.pem, key.pem and token.jwt, such as dev-certs/alpha/node-1.")
     private Path certs = Path.of("");
 
-    @Option(names = "--ca", description = "the CA that vouches for the gateway (ca.pem, or ../../gateway/ca.pem)")
+    @Option(
+            names = "--ca",
+            description =
+                    "CA file for verifying the gateway. Default: ca.pem in the --certs directory or, if that file is"
+                            + " missing, ../../gateway/ca.pem relative to the same directory.")
     private @Nullable Path ca;
 
-    @Option(names = "--host", defaultValue = "127.0.0.1", description = "where others reach it (${DEFAULT-VALUE})")
+    @Option(
+            names = "--host",
+            defaultValue = "127.0.0.1",
+            description = "Host to advertise to other nodes. Default: ${DEFAULT-VALUE}.")
     private String host = "";
 
-    @Option(names = "--port", required = true, description = "where others reach it; nothing listens there")
+    @Option(names = "--port", required = true, description = "Port to advertise. The demo node does not listen on it.")
     private int port;
 
-    @Option(names = "--stop-with-stdin", description = "leave when standard input ends, as it does when a parent dies")
+    @Option(
+            names = "--stop-with-stdin",
+            description = "Exits when standard input is closed, as happens when the parent process dies.")
     private boolean stopWithStdin;
 
-    private final CountDownLatch over = new CountDownLatch(1);
-    private volatile String me = "";
+    private final CountDownLatch sessionEnded = new CountDownLatch(1);
+    private volatile String label = "";
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new DemoNode()).execute(arguments));
@@ -76,25 +90,26 @@ public final class DemoNode implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (GatewayClient client = client()) {
             int id = client.nodeId()
-                    .orElseThrow(() -> new IllegalArgumentException(certs + " is an operator's (expected: a node's)"));
-            me = client.namespace() + "/" + id;
-            Thread leaving = new Thread(client::close, "leave");
-            Runtime.getRuntime().addShutdownHook(leaving);
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            certs + " contains operator credentials (expected: node credentials)"));
+            label = client.namespace() + "/" + id;
+            Thread shutdownHook = new Thread(client::close, "leave");
+            Runtime.getRuntime().addShutdownHook(shutdownHook);
             if (stopWithStdin) {
-                ParentWatch.leaveWhenItEnds(System.in, () -> System.exit(0));
+                ParentWatch.runOnEof(System.in, () -> System.exit(0));
             }
             NodeDescription node = NodeDescription.of(host, port)
                     .capabilities("raft", "demo")
                     .metadata(
                             Map.of("pid", Long.toString(ProcessHandle.current().pid())));
-            NodeSession session = client.register(node, new Narrator());
-            takePart(client, session, new Election(id));
-            return OVER;
+            NodeSession session = client.register(node, new EventPrinter());
+            runElections(client, session, new Election(id));
+            return EXIT_SESSION_ENDED;
         } catch (GatewayException e) {
-            say("gives up: " + e.getMessage());
+            print("giving up: " + e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
         } catch (CredentialsException | IllegalArgumentException e) {
-            say(String.valueOf(e.getMessage()));
+            print(String.valueOf(e.getMessage()));
             return CommandLine.ExitCode.USAGE;
         }
     }
@@ -106,68 +121,73 @@ public final class DemoNode implements Callable<Integer> {
                 .build();
     }
 
-    /** Looks twice in a heartbeat interval, until the session is over. */
-    private void takePart(GatewayClient client, NodeSession session, Election election) throws InterruptedException {
-        Duration look = session.registration().heartbeatInterval().dividedBy(2);
-        Duration pause = look;
-        while (!over.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-            pause = look;
+    /**
+     * Polls the gateway twice per heartbeat interval to find out which node is the leader. If this node wins an
+     * election, it reports itself to the gateway as the new leader. Returns when this node is replaced or removed.
+     */
+    private void runElections(GatewayClient client, NodeSession session, Election election)
+            throws InterruptedException {
+        Duration pollInterval = session.registration().heartbeatInterval().dividedBy(2);
+        Duration delay = pollInterval;
+        while (!sessionEnded.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
+            delay = pollInterval;
             try {
-                Leadership now = client.leader();
-                if (election.shouldClaim(now, client.nodes().nodes(), session.isBootstrap())) {
-                    claim(session, now.term() + 1);
-                } else if (now.leader().isPresent()) {
-                    session.joined();
+                Leadership leadership = client.leader();
+                if (election.shouldClaim(leadership, client.nodes().nodes(), session.isBootstrap())) {
+                    claim(session, leadership.term() + 1);
+                } else if (leadership.leader().isPresent()) {
+                    session.markJoined();
                 }
             } catch (GatewayException e) {
-                // The session's listener tells of outages, in plain words and once; the next look comes.
-                log.debug("{} could not look at the namespace", me, e);
-                pause = e.retryAfter()
-                        .filter(asked -> asked.compareTo(look) > 0)
-                        .orElse(look);
+                // EventPrinter already reports gateway outages to the user, so log the failure only at debug level and
+                // retry at the next poll.
+                log.debug("{} failed to poll the namespace", label, e);
+                delay = e.retryAfter()
+                        .filter(retryAfter -> retryAfter.compareTo(pollInterval) > 0)
+                        .orElse(pollInterval);
             }
         }
     }
 
     private void claim(NodeSession session, long term) {
         LeaderReport report = session.reportLeader(session.nodeId(), OptionalLong.of(term));
-        say(report.accepted() ? "leads, term " + term : "was too late to lead in term " + term);
+        print(report.accepted() ? "became leader in term " + term : "lost the election for term " + term);
     }
 
-    private void say(String what) {
-        System.out.println((me.isEmpty() ? certs.toString() : me) + ": " + what);
+    private void print(String message) {
+        System.out.println((label.isEmpty() ? certs.toString() : label) + ": " + message);
     }
 
-    /** Tells on standard output what becomes of the session. */
-    private final class Narrator implements SessionListener {
+    /** Prints session events to standard output. */
+    private final class EventPrinter implements SessionListener {
         @Override
-        public void registered(Registration now) {
-            say("registered in epoch " + now.epoch()
-                    + (now.bootstrap()
-                            ? ", founds the cluster"
-                            : ", joins " + now.members().size() + " others"));
+        public void registered(Registration registration) {
+            print("registered in epoch " + registration.epoch()
+                    + (registration.bootstrap()
+                            ? ", bootstrapping the cluster"
+                            : ", joining " + registration.members().size() + " other nodes"));
         }
 
         @Override
-        public void outage(GatewayException why) {
-            say("has trouble with the gateway and keeps trying: " + why.getMessage());
+        public void outage(GatewayException cause) {
+            print("gateway unavailable, retrying: " + cause.getMessage());
         }
 
         @Override
         public void recovered() {
-            say("is heard by the gateway again");
+            print("reconnected to the gateway");
         }
 
         @Override
         public void replaced() {
-            say("was replaced by another process, ends");
-            over.countDown();
+            print("replaced by another process, exiting");
+            sessionEnded.countDown();
         }
 
         @Override
         public void removed() {
-            say("was removed, ends");
-            over.countDown();
+            print("removed from the namespace, exiting");
+            sessionEnded.countDown();
         }
     }
 }

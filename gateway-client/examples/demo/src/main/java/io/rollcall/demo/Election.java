@@ -7,45 +7,56 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A toy election with no votes: when nobody leads, everybody works out the same successor from the same list, and the
- * successor alone claims the next term. Terms only go up, since the gateway keeps them; whoever is refused reads again.
+ * A toy leader election without votes. When there is no leader, each node computes a successor from the gateway's node
+ * list. All nodes normally compute the same successor. The successor then claims the next term, meaning that it reports
+ * itself to the gateway as the leader of that term. Terms never decrease, because the gateway stores the latest term.
+ * If the gateway refuses the report, the node continues polling.
  *
- * <p>Not Raft: two nodes that read different lists may both claim a term, and the gateway then accepts the first.
+ * <p>This is not Raft. Two nodes that read different node lists may both claim the same term, in which case the gateway
+ * accepts the first report.
  */
 final class Election {
 
-    /** Looks without a leader after which a node that did not found the cluster claims its first term all the same. */
-    private static final int FOUNDER_IS_LOST = 20;
+    /**
+     * Limits how long nodes wait for the bootstrap node to claim the first term. After this many polls without a
+     * leader, the bootstrap node is presumed dead, and another node may claim the term.
+     */
+    private static final int MAX_POLLS_WITHOUT_LEADER = 20;
 
-    private final int me;
-    private int looksWithoutLeader;
+    private final int nodeId;
+    private int pollsWithoutLeader;
 
-    Election(int me) {
-        this.me = me;
+    Election(int nodeId) {
+        this.nodeId = nodeId;
     }
 
     /**
-     * One look at the namespace.
+     * Evaluates the result of one poll of the namespace.
      *
-     * @param founder whether this node was told to found the cluster
-     * @return whether to claim the term after the one on record
+     * @param isBootstrapNode whether this node is the bootstrap node
+     * @return whether this node should claim leadership for the next term
      */
-    boolean shouldClaim(Leadership now, List<Node> live, boolean founder) {
-        if (now.leader().isPresent()) {
-            looksWithoutLeader = 0;
-            // The gateway names the founder at once (B6), without a term: the founder adds the first.
-            return founder && now.term() == 0;
+    boolean shouldClaim(Leadership leadership, List<Node> live, boolean isBootstrapNode) {
+        if (leadership.leader().isPresent()) {
+            pollsWithoutLeader = 0;
+            // The gateway records the bootstrap node as the leader when that node registers, but records no term
+            // (guarantee B6). The bootstrap node must therefore claim term 1 even though there is already a leader.
+            return isBootstrapNode && leadership.term() == 0;
         }
-        looksWithoutLeader++;
-        if (now.term() == 0) {
-            // The first leader is the founder; unless it died before it said so.
-            boolean lost = looksWithoutLeader > FOUNDER_IS_LOST;
-            return founder || (lost && successor(live, 0).equals(OptionalInt.of(me)));
+        pollsWithoutLeader++;
+        if (leadership.term() == 0) {
+            // No term has been claimed yet. The bootstrap node should claim the first term, but if it appears to have
+            // died, the node chosen by successor() claims the term instead.
+            boolean isBootstrapNodeLost = pollsWithoutLeader > MAX_POLLS_WITHOUT_LEADER;
+            return isBootstrapNode || (isBootstrapNodeLost && successor(live, 0).equals(OptionalInt.of(nodeId)));
         }
-        return successor(live, now.term()).equals(OptionalInt.of(me));
+        return successor(live, leadership.term()).equals(OptionalInt.of(nodeId));
     }
 
-    /** Spread over the nodes by the term, so that not always the same one leads. */
+    /**
+     * Returns the active node that should become the next leader. The choice depends on the term, so that leadership
+     * rotates among the nodes.
+     */
     private static OptionalInt successor(List<Node> live, long term) {
         List<Integer> ids = live.stream()
                 .filter(node -> node.status() == NodeStatus.ACTIVE)

@@ -7,64 +7,65 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * The processes, and when each is to start: at first one after the other, later some time after its death. Thread-safe.
+ * Supervises the demo's node processes. Staggers their initial starts. Whenever a process dies, restarts it after a
+ * delay. Thread-safe.
  */
 final class Fleet {
 
     private static final Duration STAGGER = Duration.ofMillis(300);
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(10);
     private static final Duration TICK = Duration.ofMillis(250);
 
     private final List<NodeProcess> nodes;
-    private final Leaders leaders;
-    private final Mayhem mayhem;
-    private final boolean calm;
-    /** By {@link System#nanoTime}. */
-    private final Map<NodeProcess, Long> starts = new HashMap<>();
+    private final LeaderLookup leaders;
+    private final FailureSchedule failures;
+    private final boolean noKill;
+    /** The scheduled start time of each node that is not running, as a {@link System#nanoTime} value. */
+    private final Map<NodeProcess, Long> startTimes = new HashMap<>();
 
     private long nextKill;
     private boolean isStopped;
 
-    Fleet(List<NodeProcess> nodes, Leaders leaders, Mayhem mayhem, boolean calm) {
+    Fleet(List<NodeProcess> nodes, LeaderLookup leaders, FailureSchedule failures, boolean noKill) {
         this.nodes = List.copyOf(nodes);
         this.leaders = leaders;
-        this.mayhem = mayhem;
-        this.calm = calm;
+        this.failures = failures;
+        this.noKill = noKill;
     }
 
-    /** Goes on until the thread is interrupted. */
+    /** Runs until the thread is interrupted. */
     void run() throws InterruptedException {
-        plan();
+        scheduleStarts();
         while (true) {
-            tend();
+            supervise();
             Thread.sleep(TICK.toMillis());
         }
     }
 
-    private synchronized void plan() {
+    private synchronized void scheduleStarts() {
         long now = System.nanoTime();
         for (int i = 0; i < nodes.size(); i++) {
-            starts.put(nodes.get(i), now + STAGGER.multipliedBy(i).toNanos());
+            startTimes.put(nodes.get(i), now + STAGGER.multipliedBy(i).toNanos());
         }
-        nextKill = now + mayhem.pause().toNanos();
+        nextKill = now + failures.nextKillDelay().toNanos();
     }
 
-    private synchronized void tend() {
+    private synchronized void supervise() {
         if (isStopped) {
-            return; // who leaves now was asked to
+            return; // stop() has shut down the nodes, so they must not be restarted.
         }
-        nodes.forEach(this::tend);
-        if (!calm && System.nanoTime() - nextKill >= 0) {
+        nodes.forEach(this::supervise);
+        if (!noKill && System.nanoTime() - nextKill >= 0) {
             killOne();
-            nextKill = System.nanoTime() + mayhem.pause().toNanos();
+            nextKill = System.nanoTime() + failures.nextKillDelay().toNanos();
         }
     }
 
-    private void tend(NodeProcess node) {
-        Long start = starts.get(node);
+    private void supervise(NodeProcess node) {
+        Long start = startTimes.get(node);
         if (start != null) {
             if (System.nanoTime() - start >= 0) {
-                starts.remove(node);
+                startTimes.remove(node);
                 node.start();
                 System.out.println(node + " started");
             }
@@ -72,29 +73,29 @@ final class Fleet {
         }
         OptionalInt code = node.exitCode();
         if (code.isPresent()) {
-            System.out.println(node + " ended by itself with code " + code.getAsInt() + ", starts again in "
-                    + AFTER_FAILURE.toSeconds() + " s");
-            starts.put(node, System.nanoTime() + AFTER_FAILURE.toNanos());
+            System.out.println(node + " exited with code " + code.getAsInt() + ", restarting in "
+                    + RESTART_DELAY.toSeconds() + " s");
+            startTimes.put(node, System.nanoTime() + RESTART_DELAY.toNanos());
         }
     }
 
     private void killOne() {
         List<NodeProcess> running =
                 nodes.stream().filter(NodeProcess::isRunning).toList();
-        mayhem.victim(running, leaders::of).ifPresent(victim -> {
-            boolean led = leaders.of(victim.namespace()).equals(OptionalInt.of(victim.id()));
-            Duration absence = mayhem.absence();
+        failures.victim(running, leaders::of).ifPresent(victim -> {
+            boolean wasLeader = leaders.of(victim.namespace()).equals(OptionalInt.of(victim.id()));
+            Duration downtime = failures.downtime();
             victim.kill();
-            starts.put(victim, System.nanoTime() + absence.toNanos());
-            System.out.println(
-                    victim + " killed" + (led ? " (it led)" : "") + ", starts again in " + absence.toSeconds() + " s");
+            startTimes.put(victim, System.nanoTime() + downtime.toNanos());
+            System.out.println(victim + " killed" + (wasLeader ? " (was the leader)" : "") + ", restarting in "
+                    + downtime.toSeconds() + " s");
         });
     }
 
-    /** From a shutdown hook: asks all to leave, and waits a moment. */
+    /** Stops all nodes gracefully and waits for them to exit. Called from a shutdown hook. */
     synchronized void stop() {
         isStopped = true;
-        nodes.forEach(NodeProcess::askToLeave);
-        nodes.forEach(NodeProcess::awaitEnd);
+        nodes.forEach(NodeProcess::requestStop);
+        nodes.forEach(NodeProcess::awaitExit);
     }
 }

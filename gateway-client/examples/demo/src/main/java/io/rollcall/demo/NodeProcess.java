@@ -9,10 +9,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A demo node as a process of its own, that can be killed and started again. One thread, and a shutdown hook. */
+/**
+ * A demo node that runs in a child process, which can be killed and restarted. Two threads use an instance: the thread
+ * that supervises the nodes, and the JVM shutdown hook.
+ */
 final class NodeProcess {
 
-    private static final List<String> SMALL = List.of(
+    private static final List<String> JVM_OPTIONS = List.of(
             "-Xmx48m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
@@ -30,7 +33,7 @@ final class NodeProcess {
         this.id = id;
         this.command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(SMALL);
+        command.addAll(JVM_OPTIONS);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), DemoNode.class.getName()));
         command.addAll(List.of("--target", String.join(",", targets)));
         command.addAll(List.of("--certs", directory(certs, namespace, id).toString(), "--ca", ca.toString()));
@@ -60,7 +63,7 @@ final class NodeProcess {
         }
     }
 
-    /** As a power cut does: it says goodbye to nobody. */
+    /** Kills the process without letting it deregister, to simulate a power failure. */
     void kill() {
         Process running = process;
         if (running != null) {
@@ -69,18 +72,18 @@ final class NodeProcess {
         }
     }
 
-    void askToLeave() {
+    void requestStop() {
         Process running = process;
         if (running != null) {
             try {
                 running.getOutputStream().close();
             } catch (IOException e) {
-                System.err.println(this + " cannot be asked to leave: " + e.getMessage());
+                System.err.println(this + " could not be stopped gracefully: " + e.getMessage());
             }
         }
     }
 
-    void awaitEnd() {
+    void awaitExit() {
         Process running = process;
         if (running == null) {
             return;
@@ -100,7 +103,7 @@ final class NodeProcess {
         return running != null && running.isAlive();
     }
 
-    /** With what code it ended by itself; empty where it runs or was killed. */
+    /** Returns the exit code, or empty if the process is still running or was stopped by {@link #kill}. */
     OptionalInt exitCode() {
         Process running = process;
         return running == null || running.isAlive() ? OptionalInt.empty() : OptionalInt.of(running.exitValue());

@@ -3,29 +3,32 @@ package io.rollcall.demo;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Standard input as a line to the parent: it ends when the parent does, however that dies. */
+/**
+ * Detects that the parent process has exited, by waiting for end of file on standard input. Standard input is a pipe
+ * from the parent, so it closes when the parent exits for any reason.
+ */
 final class ParentWatch {
 
     private ParentWatch() {}
 
-    static void leaveWhenItEnds(InputStream input, Runnable leave) {
+    static void runOnEof(InputStream input, Runnable action) {
         Thread reader = new Thread(
                 () -> {
-                    awaitEnd(input);
-                    leave.run();
+                    awaitEof(input);
+                    action.run();
                 },
-                "lifeline");
+                "parent-watch");
         reader.setDaemon(true);
         reader.start();
     }
 
-    private static void awaitEnd(InputStream input) {
+    private static void awaitEof(InputStream input) {
         try {
             while (input.read() >= 0) {
-                // What is said does not matter, only that somebody could.
+                // Discard the input; only end of file matters.
             }
         } catch (IOException e) {
-            System.err.println("standard input broke: " + e.getMessage());
+            System.err.println("cannot read standard input: " + e.getMessage());
         }
     }
 }

@@ -1,10 +1,10 @@
 /**
- * Demo nodes: each a process that registers, elects, fails and comes back.
+ * Demo nodes. Each node is a process that registers with the gateway and takes part in leader elections. From time to
+ * time, a node is killed and restarted.
  *
- * <pre>
- *   DemoFleet ── starts, kills, starts again ──► DemoNode (a process each) ──► NodeSession
- *       └─ Mayhem: whom and when                     └─ Election: who claims to lead, and when
- * </pre>
+ * <p>{@code DemoFleet} starts, kills and restarts one {@code DemoNode} process per node, and {@code FailureSchedule}
+ * chooses which node to kill and when. Each {@code DemoNode} registers through a {@code NodeSession}, and uses
+ * {@code Election} to decide when to report itself as the leader.
  */
 @NullMarked
 package io.rollcall.demo;

@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The demo shows what users can do: it uses the client as they may. */
+/** Checks that the demo uses only the client's public API, as a user's application would. */
 @AnalyzeClasses(packages = "io.rollcall.demo", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
@@ -16,7 +16,7 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule needsTheClientAlone = classes()
+    static final ArchRule demo_dependsOnlyOnTheClientApi = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ElectionTest {
 
-    private static final List<Node> THREE =
+    private static final List<Node> THREE_NODES =
             List.of(node(1, NodeStatus.ACTIVE), node(2, NodeStatus.ACTIVE), node(3, NodeStatus.ACTIVE));
 
     private static Node node(int id, NodeStatus status) {
@@ -34,23 +34,23 @@ class ElectionTest {
     }
 
     @Test
-    void whenNobodyLeads_exactlyOneClaims() {
+    void withoutALeader_exactlyOneNodeClaimsTheTerm() {
         for (long term = 1; term < 50; term++) {
-            assertThat(claimants(THREE, term)).as("term %d", term).hasSize(1);
+            assertThat(claimants(THREE_NODES, term)).as("term %d", term).hasSize(1);
         }
     }
 
     @Test
-    void overManyTerms_everybodyLeads() {
+    void overManyTerms_everyNodeBecomesLeader() {
         assertThat(IntStream.range(1, 10)
                         .boxed()
-                        .flatMap(term -> claimants(THREE, term).stream())
+                        .flatMap(term -> claimants(THREE_NODES, term).stream())
                         .distinct())
                 .containsExactlyInAnyOrder(1, 2, 3);
     }
 
     @Test
-    void nodeThatIsSuspected_isNotTheSuccessor() {
+    void aSuspectedNode_isNotTheSuccessor() {
         List<Node> live = List.of(node(1, NodeStatus.SUSPECTED), node(2, NodeStatus.ACTIVE));
         for (long term = 1; term < 10; term++) {
             assertThat(claimants(live, term)).containsExactly(2);
@@ -58,29 +58,30 @@ class ElectionTest {
     }
 
     @Test
-    void firstTerm_isTheFounders_unlessItIsLost() {
+    void theFirstTerm_goesToTheBootstrapNode_unlessItIsLost() {
         Election other = new Election(1);
-        assertThat(new Election(3).shouldClaim(noLeader(0), THREE, true)).isTrue();
-        for (int look = 1; look <= 20; look++) {
-            assertThat(other.shouldClaim(noLeader(0), THREE, false)).isFalse();
+        assertThat(new Election(3).shouldClaim(noLeader(0), THREE_NODES, true)).isTrue();
+        for (int poll = 1; poll <= 20; poll++) {
+            assertThat(other.shouldClaim(noLeader(0), THREE_NODES, false)).isFalse();
         }
-        assertThat(other.shouldClaim(noLeader(0), THREE, false)).isTrue();
+        assertThat(other.shouldClaim(noLeader(0), THREE_NODES, false)).isTrue();
     }
 
     @Test
-    void founderWhomTheGatewayNamed_claimsTheFirstTerm() {
-        Leadership named =
+    void aBootstrapNodeRecordedAsLeader_claimsTheFirstTerm() {
+        Leadership withoutTerm =
                 new Leadership(Optional.of(node(2, NodeStatus.ACTIVE)), 0, Optional.empty(), new Revision("r", 1, 1));
-        assertThat(new Election(2).shouldClaim(named, THREE, true)).isTrue();
-        assertThat(new Election(1).shouldClaim(named, THREE, false)).isFalse();
+        assertThat(new Election(2).shouldClaim(withoutTerm, THREE_NODES, true)).isTrue();
+        assertThat(new Election(1).shouldClaim(withoutTerm, THREE_NODES, false)).isFalse();
     }
 
     @Test
-    void whileSomebodyLeads_nobodyClaims() {
-        Leadership led =
+    void withALeader_noNodeClaimsATerm() {
+        Leadership withLeader =
                 new Leadership(Optional.of(node(2, NodeStatus.ACTIVE)), 4, Optional.empty(), new Revision("r", 1, 1));
         for (int id = 1; id <= 3; id++) {
-            assertThat(new Election(id).shouldClaim(led, THREE, true)).isFalse();
+            assertThat(new Election(id).shouldClaim(withLeader, THREE_NODES, true))
+                    .isFalse();
         }
     }
 }

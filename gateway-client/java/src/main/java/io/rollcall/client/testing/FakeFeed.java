@@ -14,57 +14,66 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The fake gateway's watchers and the history for watchers that resume. Guarded by its namespace. */
+/**
+ * Delivers changes to the fake gateway's watchers, and keeps a history of changes so that a watcher can resume after
+ * reconnecting. Callers must hold the {@link FakeNamespace}'s monitor.
+ */
 final class FakeFeed {
 
     private final Set<ServerCallStreamObserver<WatchNodesResponse>> watchers = ConcurrentHashMap.newKeySet();
-    /** Each holds one change. */
+    /** The retained messages, oldest first. Each message contains one change. */
     private final List<WatchNodesResponse> history = new ArrayList<>();
 
-    private boolean skipsNext;
+    private boolean shouldSkipNext;
 
-    void add(WatchChange change, WatchNodesResponse at) {
-        WatchNodesResponse message = at.toBuilder()
+    void add(WatchChange change, WatchNodesResponse header) {
+        WatchNodesResponse message = header.toBuilder()
                 .setChanges(WatchChanges.newBuilder().addChanges(change))
                 .build();
         history.add(message);
-        if (skipsNext) {
-            skipsNext = false;
+        if (shouldSkipNext) {
+            shouldSkipNext = false;
             return;
         }
         watchers.forEach(watcher -> watcher.onNext(message));
     }
 
-    /** @param parts of a snapshot, at {@code at} */
+    /**
+     * Adds a watcher, and sends it either the changes that it missed or a snapshot.
+     *
+     * @param parts a snapshot of the current state, split into parts that are sent as separate messages
+     * @param header the template for each message. Only the fields that identify the current revision are set.
+     */
     void watch(
             WatchNodesRequest request,
             ServerCallStreamObserver<WatchNodesResponse> watcher,
             List<WatchSnapshot> parts,
-            WatchNodesResponse at) {
+            WatchNodesResponse header) {
         watcher.setOnCancelHandler(() -> watchers.remove(watcher));
         watchers.add(watcher);
-        if (request.hasAfterRevision() && holds(request, at)) {
+        if (request.hasAfterRevision() && canResume(request, header)) {
             history.stream()
                     .filter(message -> message.getRevision() > request.getAfterRevision())
                     .forEach(watcher::onNext);
-            watcher.onNext(at.toBuilder()
+            watcher.onNext(header.toBuilder()
                     .setProgress(WatchProgress.getDefaultInstance())
                     .build());
             return;
         }
         if (request.hasAfterRevision()) {
-            watcher.onNext(at.toBuilder()
-                    .setResync(WatchResync.newBuilder().setReason("not held"))
+            watcher.onNext(header.toBuilder()
+                    .setResync(WatchResync.newBuilder().setReason("the requested revision is not retained"))
                     .build());
         }
-        parts.forEach(part -> watcher.onNext(at.toBuilder().setSnapshot(part).build()));
+        parts.forEach(
+                part -> watcher.onNext(header.toBuilder().setSnapshot(part).build()));
     }
 
-    private boolean holds(WatchNodesRequest request, WatchNodesResponse at) {
-        long oldest = history.isEmpty() ? at.getRevision() : history.get(0).getRevision() - 1;
-        return request.getRegistryId().equals(at.getRegistryId())
+    private boolean canResume(WatchNodesRequest request, WatchNodesResponse header) {
+        long oldest = history.isEmpty() ? header.getRevision() : history.get(0).getRevision() - 1;
+        return request.getRegistryId().equals(header.getRegistryId())
                 && request.getAfterRevision() >= oldest
-                && request.getAfterRevision() <= at.getRevision()
+                && request.getAfterRevision() <= header.getRevision()
                 && history.stream()
                         .filter(message -> message.getRevision() == request.getAfterRevision())
                         .allMatch(message -> request.getBranch() == 0 || message.getBranch() == request.getBranch());
@@ -80,18 +89,18 @@ final class FakeFeed {
     }
 
     void skipNext() {
-        skipsNext = true;
+        shouldSkipNext = true;
     }
 
-    void forget() {
+    void compact() {
         history.clear();
     }
 
-    void cut() {
+    void breakAll() {
         List.copyOf(watchers).forEach(watcher -> {
             watchers.remove(watcher);
             watcher.onError(Status.UNAVAILABLE
-                    .withDescription("the fake gateway cut the stream")
+                    .withDescription("the fake gateway broke the stream")
                     .asRuntimeException());
         });
     }

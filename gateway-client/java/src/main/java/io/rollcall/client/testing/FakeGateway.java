@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A fake gateway of one namespace for tests. On request it expires, replaces and removes nodes, becomes unavailable,
- * loses replies and refuses calls. It checks no certificate and no token, and no lease expires by time.
+ * A fake gateway with a single namespace, for tests. A test can expire, replace or remove nodes. A test can also make
+ * the gateway become unavailable, lose replies or refuse calls. The fake gateway does not check certificates or tokens,
+ * and leases never expire on their own.
  *
  * <pre>{@code
  * try (FakeGateway gateway = FakeGateway.start(); GatewayClient client = gateway.client(7)) {
@@ -31,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 public final class FakeGateway implements AutoCloseable {
 
     private final FakeNamespace namespace = new FakeNamespace();
-    private final FakeMood mood = new FakeMood();
-    private final FakeStreams streams = new FakeStreams(namespace, mood);
+    private final FaultInjection faults = new FaultInjection();
+    private final FakeStreams streams = new FakeStreams(namespace, faults);
     private final Server server;
     private final int port;
     private volatile Duration delay = Duration.ZERO;
@@ -40,41 +41,44 @@ public final class FakeGateway implements AutoCloseable {
     private FakeGateway(ServerBuilder<?> builder) {
         try {
             server = builder.executor(this::handle)
-                    .addService(new FakeService(namespace, mood, streams))
+                    .addService(new FakeService(namespace, faults, streams))
                     .build()
                     .start();
             port = server.getPort();
         } catch (IOException e) {
-            throw new UncheckedIOException("the fake gateway cannot listen", e);
+            throw new UncheckedIOException("the fake gateway cannot listen on its port", e);
         }
     }
 
-    /** Starts in plaintext on a free port of the loopback address. */
+    /** Starts a fake gateway that listens in plaintext on a free loopback port. */
     public static FakeGateway start() {
         return startAt(0);
     }
 
-    /** Starts in plaintext on that port of the loopback address; 0: a free one. */
+    /** Starts a fake gateway that listens in plaintext on the given loopback port. Port 0 selects a free port. */
     public static FakeGateway startAt(int port) {
-        return on(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+        return startWith(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
     }
 
-    /** Starts with a server builder, for example with TLS and interceptors. */
-    public static FakeGateway on(ServerBuilder<?> builder) {
+    /**
+     * Starts a fake gateway using the given server builder. Use this method to configure TLS or interceptors, for
+     * example.
+     */
+    public static FakeGateway startWith(ServerBuilder<?> builder) {
         return new FakeGateway(builder);
     }
 
-    /** Returns its address for {@link io.rollcall.client.GatewayClientBuilder#target}. */
+    /** Returns the address to pass to {@link io.rollcall.client.GatewayClientBuilder#target}. */
     public String target() {
         return "localhost:" + port();
     }
 
-    /** Returns the port it listens or listened on. */
+    /** Returns the listening port. The value remains available after {@link #close}. */
     public int port() {
         return port;
     }
 
-    /** Returns a plaintext client of this gateway, as node {@code nodeId}. */
+    /** Returns a plaintext client that connects to this gateway and acts as node {@code nodeId}. */
     public GatewayClient client(int nodeId) {
         return GatewayClient.builder()
                 .target(target())
@@ -82,87 +86,98 @@ public final class FakeGateway implements AutoCloseable {
                 .build();
     }
 
-    /** Sets the interval in the replies to later registrations; default 30 s. */
+    /** Sets the heartbeat interval that the gateway assigns to nodes that register from now on. The default is 30 s. */
     public void heartbeatInterval(Duration interval) {
         namespace.heartbeatInterval(interval);
     }
 
-    /** Ends the node's lease. */
+    /** Expires the node's lease. */
     public void expire(int nodeId) {
-        namespace.end(nodeId, SessionEnd.EXPIRED);
+        namespace.endSession(nodeId, SessionEnd.EXPIRED);
     }
 
     /** Removes the node, as an operator would. */
     public void remove(int nodeId) {
-        namespace.end(nodeId, SessionEnd.REMOVED);
+        namespace.endSession(nodeId, SessionEnd.REMOVED);
     }
 
-    /** Registers another process as this node. */
+    /** Replaces the node's session, as if another process had registered with the same id. */
     public void replace(int nodeId) {
         namespace.replace(nodeId);
     }
 
-    /** Resets the bootstrap: every session ends, and the epoch rises. */
+    /**
+     * Resets the namespace's bootstrap state, as an operator would. This ends every session and increments the epoch.
+     */
     public void reset() {
         namespace.reset();
     }
 
-    /** Raises the epoch without ending sessions: only replies show it. */
-    public void raiseEpoch() {
-        namespace.raiseEpoch();
+    /** Increments the epoch without ending any session. Clients see the new epoch in responses. */
+    public void incrementEpoch() {
+        namespace.incrementEpoch();
     }
 
-    /** Forgets everything, like a restarted in-memory gateway. */
-    public void forgetEverything() {
-        namespace.forgetEverything();
+    /** Discards all state and changes the registry id, like an in-memory gateway that restarts. */
+    public void loseState() {
+        namespace.loseState();
     }
 
-    /** Saves its state, like a disk snapshot; see {@link #putBack}. */
-    public void photograph() {
-        namespace.photograph();
+    /** Saves the current state, like a disk snapshot. See {@link #restoreSnapshot}. */
+    public void saveSnapshot() {
+        namespace.saveSnapshot();
     }
 
-    /** Restarts with the saved state: later changes are lost, under the same registry id. */
-    public void putBack() {
-        namespace.putBack();
+    /**
+     * Simulates a restart from the state saved by {@link #saveSnapshot}. Changes made since then are lost, but the
+     * registry id stays the same.
+     */
+    public void restoreSnapshot() {
+        namespace.restoreSnapshot();
     }
 
-    /** Breaks the streams of all watchers. */
-    public void cutWatches() {
-        namespace.cutWatches();
+    /** Fails every open watch stream with UNAVAILABLE. */
+    public void breakWatches() {
+        namespace.breakWatches();
     }
 
-    /** Drops all earlier changes, so that watchers that resume must take a snapshot. */
-    public void forgetChanges() {
-        namespace.forgetChanges();
+    /** Discards the change history, so that a watcher that resumes from an earlier revision receives a snapshot. */
+    public void compactHistory() {
+        namespace.compactHistory();
     }
 
-    /** Omits the next change from the streams, which a real gateway must never do. */
+    /**
+     * Omits the next change from the watch streams, so that a test can verify that clients detect the gap. A real
+     * gateway never omits a change.
+     */
     public void skipChange() {
         namespace.skipChange();
     }
 
-    /** Refuses every call from now on, until {@link #recover}. */
+    /** Refuses every call until {@link #recover} is called. */
     public void refuse(Status.Code code, String reason) {
-        mood.refuse(code, reason, null);
+        faults.refuse(code, reason, null);
     }
 
-    /** Refuses every call, asking the caller to wait before each retry. */
+    /**
+     * Refuses every call until {@link #recover} is called. Each refusal instructs the client to wait for
+     * {@code retryAfter} before retrying.
+     */
     public void refuse(Status.Code code, String reason, Duration retryAfter) {
-        mood.refuse(code, reason, retryAfter);
+        faults.refuse(code, reason, retryAfter);
     }
 
-    /** Is unavailable from now on, until {@link #recover}. */
+    /** Fails every call with UNAVAILABLE until {@link #recover} is called. */
     public void fail() {
-        mood.refuse(Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", null);
+        faults.refuse(Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", null);
     }
 
-    /** Never answers from now on, until {@link #recover}. */
+    /** Accepts calls but does not respond to them. This continues until {@link #recover} is called. */
     public void stall() {
-        mood.stall();
+        faults.stall();
     }
 
-    /** Answers each later call after that time, until {@link #recover}. */
+    /** Adds {@code delay} to the response time of each subsequent call. Calling {@link #recover} removes the delay. */
     public void delay(Duration delay) {
         this.delay = delay;
     }
@@ -177,73 +192,79 @@ public final class FakeGateway implements AutoCloseable {
         }
     }
 
-    /** Executes the next {@code count} calls, and loses the answers. */
+    /** Executes the next {@code count} calls, but fails them with UNAVAILABLE as if the replies were lost. */
     public void loseReplies(int count) {
-        mood.loseReplies(count);
+        faults.loseReplies(count);
     }
 
-    /** Executes the next {@code count} registrations, and loses the answers; other calls are answered. */
+    /** Like {@link #loseReplies}, but affects only the next {@code count} registrations. */
     public void loseRegistrationReplies(int count) {
-        mood.loseRegistrationReplies(count);
+        faults.loseRegistrationReplies(count);
     }
 
-    /** Sets whether streams of heartbeats are served; an older gateway knows only calls. */
+    /** Sets whether heartbeat streams are supported. A legacy gateway supports only unary heartbeats. */
     public void serveStreams(boolean served) {
-        streams.serve(served);
+        streams.setSupported(served);
     }
 
-    /** Breaks the open streams without ending a lease. */
+    /** Breaks the open heartbeat streams without affecting any lease. */
     public void breakStreams() {
         streams.breakAll(null);
     }
 
-    /** Breaks the open streams, asking their clients to wait before a retry. */
+    /** Breaks the open heartbeat streams, and sends the given retry delay to their clients. */
     public void breakStreams(Duration retryAfter) {
         streams.breakAll(retryAfter);
     }
 
-    /** Answers all calls again. */
+    /** Clears injected refusals, stalls, delays and lost replies, so that calls succeed again. */
     public void recover() {
         delay = Duration.ZERO;
-        mood.recover();
+        faults.recover();
     }
 
-    /** Returns the incarnations of the node's register calls, in order, including calls with lost replies. */
+    /**
+     * Returns the incarnation (session id) from each of the node's RegisterNode calls, in order. Calls whose replies
+     * were lost are included.
+     */
     public List<Long> incarnations(int nodeId) {
         return namespace.incarnations(nodeId);
     }
 
-    /** Returns the {@code member_of_epoch} values of the node's register calls, in order. */
-    public List<Long> epochsClaimed(int nodeId) {
-        return namespace.epochsClaimed(nodeId);
+    /** Returns the {@code member_of_epoch} field of each RegisterNode request that the node has sent, oldest first. */
+    public List<Long> claimedEpochs(int nodeId) {
+        return namespace.claimedEpochs(nodeId);
     }
 
-    /** Returns the number of acknowledged heartbeats of the node. */
-    public int beats(int nodeId) {
-        return namespace.beats(nodeId);
+    /** Returns the number of heartbeats from the node that this gateway has acknowledged. */
+    public int heartbeatCount(int nodeId) {
+        return namespace.heartbeatCount(nodeId);
     }
 
-    /** Returns the number of calls and streamed heartbeats refused because of {@link #refuse} or {@link #fail}. */
-    public int refusals() {
-        return mood.refusals();
+    /**
+     * Returns the number of calls and streamed heartbeats that the gateway has refused because of {@link #refuse} or
+     * {@link #fail}.
+     */
+    public int refusalCount() {
+        return faults.refusalCount();
     }
 
-    /** Returns the number of heartbeat streams requested, served or not. */
-    public int streamsAskedFor() {
-        return streams.asked();
+    /** Returns the number of heartbeat streams that clients requested, including refused streams. */
+    public int requestedStreamCount() {
+        return streams.requestedCount();
     }
 
     /** Returns the number of open heartbeat streams. */
-    public int openStreams() {
+    public int openStreamCount() {
         return streams.open();
     }
 
-    /** Returns whether the node has a lease. */
-    public boolean holds(int nodeId) {
-        return namespace.holds(nodeId);
+    /** Returns whether the node is currently registered. */
+    public boolean isRegistered(int nodeId) {
+        return namespace.isRegistered(nodeId);
     }
 
-    /** Stops listening; connections end at once. */
+    /** Stops the server and closes all connections immediately. */
     @Override
     public void close() {
         server.shutdownNow();

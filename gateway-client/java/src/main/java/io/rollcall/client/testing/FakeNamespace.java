@@ -31,74 +31,84 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The fake gateway's state. Guarded by itself. */
+/** The state of the fake gateway's namespace. Guarded by {@code this}. */
 final class FakeNamespace {
 
     private final TreeMap<Integer, NodeInfo> nodes = new TreeMap<>();
-    private final Map<Long, SessionEnd> ended = new HashMap<>();
+    private final Map<Long, SessionEnd> endedSessions = new HashMap<>();
     private final FakeFeed feed = new FakeFeed();
-    private final Map<Integer, Integer> beats = new HashMap<>();
-    private final List<RegisterNodeRequest> asked = new ArrayList<>();
+    private final Map<Integer, Integer> heartbeatCounts = new HashMap<>();
+    private final List<RegisterNodeRequest> registerRequests = new ArrayList<>();
     private Duration heartbeatInterval = Duration.ofSeconds(30);
     private int registry = 1;
     private long branch = 1;
-    private @Nullable Photograph photograph;
+    private @Nullable Snapshot snapshot;
     private long epoch = 1;
     private long revision;
     private long term;
     private int leader;
-    /** The incarnation that was told to found the cluster; 0: none yet. */
-    private long founder;
+    /**
+     * The incarnation (session id) of the node that was chosen to bootstrap the cluster, or 0 if no node has been
+     * chosen yet.
+     */
+    private long bootstrapIncarnation;
 
-    /** A saved state, like a disk snapshot. */
-    private record Photograph(
+    /** A copy of the namespace's state that a test can restore later, to simulate a disk rollback. */
+    private record Snapshot(
             Map<Integer, NodeInfo> nodes,
-            Map<Long, SessionEnd> ended,
+            Map<Long, SessionEnd> endedSessions,
             List<WatchNodesResponse> history,
             long epoch,
             long revision,
             long term,
             int leader,
-            long founder) {}
+            long bootstrapIncarnation) {}
 
-    synchronized void photograph() {
-        photograph = new Photograph(
-                new TreeMap<>(nodes), new HashMap<>(ended), feed.history(), epoch, revision, term, leader, founder);
+    synchronized void saveSnapshot() {
+        snapshot = new Snapshot(
+                new TreeMap<>(nodes),
+                new HashMap<>(endedSessions),
+                feed.history(),
+                epoch,
+                revision,
+                term,
+                leader,
+                bootstrapIncarnation);
     }
 
-    synchronized void putBack() {
-        Photograph then = photograph;
-        if (then == null) {
-            throw new IllegalStateException("nothing was photographed");
+    synchronized void restoreSnapshot() {
+        Snapshot saved = snapshot;
+        if (saved == null) {
+            throw new IllegalStateException("no snapshot was saved; call saveSnapshot() first");
         }
         branch++;
-        feed.cut();
-        feed.restore(then.history());
+        feed.breakAll();
+        feed.restore(saved.history());
         nodes.clear();
-        nodes.putAll(then.nodes());
-        ended.clear();
-        ended.putAll(then.ended());
-        epoch = then.epoch();
-        revision = then.revision();
-        term = then.term();
-        leader = then.leader();
-        founder = then.founder();
+        nodes.putAll(saved.nodes());
+        endedSessions.clear();
+        endedSessions.putAll(saved.endedSessions());
+        epoch = saved.epoch();
+        revision = saved.revision();
+        term = saved.term();
+        leader = saved.leader();
+        bootstrapIncarnation = saved.bootstrapIncarnation();
     }
 
     synchronized void heartbeatInterval(Duration interval) {
         heartbeatInterval = interval;
     }
 
-    synchronized NodeInfo end(int nodeId, SessionEnd how) {
+    synchronized NodeInfo endSession(int nodeId, SessionEnd reason) {
         NodeInfo node = nodes.remove(nodeId);
         if (node == null) {
             throw new IllegalArgumentException("node " + nodeId + " is not registered");
         }
-        ended.put(node.getIncarnation(), how);
-        changed(WatchChange.newBuilder().setGone(nodeId));
+        endedSessions.put(node.getIncarnation(), reason);
+        publish(WatchChange.newBuilder().setRemovedNodeId(nodeId));
         if (leader == nodeId) {
             leader = 0;
-            changed(WatchChange.newBuilder().setLeader(leaderState()));
+            publish(WatchChange.newBuilder().setLeader(leaderState()));
         }
         return node;
     }
@@ -112,27 +122,27 @@ final class FakeNamespace {
         nodes.values()
                 .forEach(node -> parts.add(empty.toBuilder().addNodes(node).build()));
         parts.add(empty.toBuilder().setComplete(true).build());
-        feed.watch(request, watcher, parts, now());
+        feed.watch(request, watcher, parts, header());
     }
 
-    synchronized void cutWatches() {
-        feed.cut();
+    synchronized void breakWatches() {
+        feed.breakAll();
     }
 
-    synchronized void forgetChanges() {
-        feed.forget();
+    synchronized void compactHistory() {
+        feed.compact();
     }
 
     synchronized void skipChange() {
         feed.skipNext();
     }
 
-    private void changed(WatchChange.Builder change) {
+    private void publish(WatchChange.Builder change) {
         revision++;
-        feed.add(change.setRevision(revision).build(), now());
+        feed.add(change.setRevision(revision).build(), header());
     }
 
-    private WatchNodesResponse now() {
+    private WatchNodesResponse header() {
         return WatchNodesResponse.newBuilder()
                 .setRevision(revision)
                 .setEpoch(epoch)
@@ -150,70 +160,70 @@ final class FakeNamespace {
     }
 
     synchronized void replace(int nodeId) {
-        NodeInfo node = end(nodeId, SessionEnd.REPLACED);
+        NodeInfo node = endSession(nodeId, SessionEnd.REPLACED);
         put(node.toBuilder().setIncarnation(node.getIncarnation() + 1));
     }
 
     synchronized void reset() {
         for (int nodeId : List.copyOf(nodes.keySet())) {
-            end(nodeId, SessionEnd.RESET);
+            endSession(nodeId, SessionEnd.RESET);
         }
-        raiseEpoch();
+        incrementEpoch();
     }
 
-    synchronized void raiseEpoch() {
+    synchronized void incrementEpoch() {
         epoch++;
-        founder = 0;
-        changed(WatchChange.newBuilder().setBootstrap(bootstrapState()));
+        bootstrapIncarnation = 0;
+        publish(WatchChange.newBuilder().setBootstrap(bootstrapState()));
     }
 
-    synchronized void forgetEverything() {
-        feed.forget();
-        feed.cut();
+    synchronized void loseState() {
+        feed.compact();
+        feed.breakAll();
         nodes.clear();
-        ended.clear();
+        endedSessions.clear();
         registry++;
         epoch = 1;
         revision = 0;
         term = 0;
         leader = 0;
-        founder = 0;
+        bootstrapIncarnation = 0;
     }
 
     synchronized List<Long> incarnations(int nodeId) {
-        return asked.stream()
+        return registerRequests.stream()
                 .filter(request -> request.getNodeId() == nodeId)
                 .map(RegisterNodeRequest::getIncarnation)
                 .toList();
     }
 
-    synchronized List<Long> epochsClaimed(int nodeId) {
-        return asked.stream()
+    synchronized List<Long> claimedEpochs(int nodeId) {
+        return registerRequests.stream()
                 .filter(request -> request.getNodeId() == nodeId)
                 .map(RegisterNodeRequest::getMemberOfEpoch)
                 .toList();
     }
 
-    synchronized int beats(int nodeId) {
-        return beats.getOrDefault(nodeId, 0);
+    synchronized int heartbeatCount(int nodeId) {
+        return heartbeatCounts.getOrDefault(nodeId, 0);
     }
 
-    synchronized boolean holds(int nodeId) {
+    synchronized boolean isRegistered(int nodeId) {
         return nodes.containsKey(nodeId);
     }
 
     synchronized RegisterNodeResponse register(RegisterNodeRequest request) {
-        asked.add(request);
-        if (ended.containsKey(request.getIncarnation())) {
-            throw FakeMood.refusal(Status.Code.FAILED_PRECONDITION, "INCARNATION_ENDED");
+        registerRequests.add(request);
+        if (endedSessions.containsKey(request.getIncarnation())) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "INCARNATION_ENDED");
         }
         NodeInfo earlier = nodes.get(request.getNodeId());
-        boolean again = earlier != null && earlier.getIncarnation() == request.getIncarnation();
-        if (earlier != null && !again) {
-            end(request.getNodeId(), SessionEnd.REPLACED);
+        boolean isRetry = earlier != null && earlier.getIncarnation() == request.getIncarnation();
+        if (earlier != null && !isRetry) {
+            endSession(request.getNodeId(), SessionEnd.REPLACED);
         }
-        if (founder == 0 && request.getMemberOfEpoch() == 0) {
-            founder = request.getIncarnation();
+        if (bootstrapIncarnation == 0 && request.getMemberOfEpoch() == 0) {
+            bootstrapIncarnation = request.getIncarnation();
         }
         put(NodeInfo.newBuilder()
                 .setNodeId(request.getNodeId())
@@ -224,10 +234,10 @@ final class FakeNamespace {
                 .setStatus("active")
                 .setIncarnation(request.getIncarnation()));
         RegisterNodeResponse.Builder reply = RegisterNodeResponse.newBuilder()
-                .setStatus(again ? "updated" : "registered")
+                .setStatus(isRetry ? "updated" : "registered")
                 .setNodeId(request.getNodeId())
-                .setIsBootstrap(founder == request.getIncarnation())
-                .addAllNodes(without(request.getNodeId()))
+                .setIsBootstrap(bootstrapIncarnation == request.getIncarnation())
+                .addAllNodes(nodesExcept(request.getNodeId()))
                 .setRevision(revision)
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
@@ -235,11 +245,11 @@ final class FakeNamespace {
                 .setHeartbeatIntervalMs(heartbeatInterval.toMillis())
                 .setNodeTimeoutMs(heartbeatInterval.toMillis() * 10)
                 .setTerm(term);
-        NodeInfo leads = nodes.get(leader);
-        return (leads == null ? reply : reply.setLeader(leads)).build();
+        NodeInfo leaderNode = nodes.get(leader);
+        return (leaderNode == null ? reply : reply.setLeader(leaderNode)).build();
     }
 
-    synchronized HeartbeatResponse beat(HeartbeatRequest request) {
+    synchronized HeartbeatResponse heartbeat(HeartbeatRequest request) {
         HeartbeatResponse.Builder reply = HeartbeatResponse.newBuilder()
                 .setRevision(revision)
                 .setEpoch(epoch)
@@ -247,17 +257,17 @@ final class FakeNamespace {
                 .setBranch(branch);
         if (!isLive(request.getNodeId(), request.getIncarnation())) {
             return reply.setStatus("not_found")
-                    .setEnded(ended.getOrDefault(request.getIncarnation(), SessionEnd.UNKNOWN))
+                    .setEnded(endedSessions.getOrDefault(request.getIncarnation(), SessionEnd.UNKNOWN))
                     .build();
         }
-        beats.merge(request.getNodeId(), 1, Integer::sum);
+        heartbeatCounts.merge(request.getNodeId(), 1, Integer::sum);
         return reply.setStatus("acknowledged").build();
     }
 
     synchronized RemoveNodeResponse remove(RemoveNodeRequest request) {
         boolean live = isLive(request.getNodeId(), request.getIncarnation());
         if (live) {
-            end(request.getNodeId(), SessionEnd.REMOVED);
+            endSession(request.getNodeId(), SessionEnd.REMOVED);
         }
         return RemoveNodeResponse.newBuilder()
                 .setStatus(live ? "removed" : "not_found")
@@ -276,7 +286,7 @@ final class FakeNamespace {
         if (accepted) {
             term = request.getTerm();
             leader = request.getLeaderId();
-            changed(WatchChange.newBuilder().setLeader(leaderState()));
+            publish(WatchChange.newBuilder().setLeader(leaderState()));
         }
         return UpdateLeaderResponse.newBuilder()
                 .setStatus(accepted ? "updated" : "failed")
@@ -297,13 +307,13 @@ final class FakeNamespace {
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch);
-        NodeInfo leads = nodes.get(leader);
-        return (leads == null ? reply : reply.setLeader(leads)).build();
+        NodeInfo leaderNode = nodes.get(leader);
+        return (leaderNode == null ? reply : reply.setLeader(leaderNode)).build();
     }
 
     synchronized GetNodesResponse nodes(GetNodesRequest request) {
         return GetNodesResponse.newBuilder()
-                .addAllNodes(without(request.getRequestingNodeId()))
+                .addAllNodes(nodesExcept(request.getRequestingNodeId()))
                 .setRevision(revision)
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
@@ -316,7 +326,7 @@ final class FakeNamespace {
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
                 .setLeaderId(leader)
-                .setBootstrapInitiated(founder != 0)
+                .setBootstrapInitiated(bootstrapIncarnation != 0)
                 .setTerm(term)
                 .setRevision(revision)
                 .setEpoch(epoch)
@@ -339,7 +349,7 @@ final class FakeNamespace {
     private void put(NodeInfo.Builder node) {
         NodeInfo entry = node.setRevision(revision + 1).build();
         nodes.put(entry.getNodeId(), entry);
-        changed(WatchChange.newBuilder().setNode(entry));
+        publish(WatchChange.newBuilder().setNode(entry));
     }
 
     private boolean isLive(int nodeId, long incarnation) {
@@ -347,7 +357,7 @@ final class FakeNamespace {
         return node != null && node.getIncarnation() == incarnation;
     }
 
-    private List<NodeInfo> without(int nodeId) {
+    private List<NodeInfo> nodesExcept(int nodeId) {
         return nodes.values().stream()
                 .filter(node -> node.getNodeId() != nodeId)
                 .toList();

@@ -22,68 +22,71 @@ import io.rollcall.v1.UpdateLeaderResponse;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
 
-/** Serves the eight oldest methods, KeepAlive and WatchNodes: the namespace answers if the mood permits. */
+/**
+ * The fake gateway's gRPC service. Each call is delegated to the {@link FakeNamespace}, unless a test has injected a
+ * fault. All methods except ResetBootstrap are implemented.
+ */
 final class FakeService extends GatewayServiceImplBase {
 
     private final FakeNamespace namespace;
-    private final FakeMood mood;
+    private final FaultInjection faults;
     private final FakeStreams streams;
 
-    FakeService(FakeNamespace namespace, FakeMood mood, FakeStreams streams) {
+    FakeService(FakeNamespace namespace, FaultInjection faults, FakeStreams streams) {
         this.namespace = namespace;
-        this.mood = mood;
+        this.faults = faults;
         this.streams = streams;
     }
 
     @Override
-    public void registerNode(RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> caller) {
-        mood.answer(caller, () -> namespace.register(request));
+    public void registerNode(RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.register(request));
     }
 
     @Override
-    public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> caller) {
-        mood.answer(caller, () -> namespace.beat(request));
+    public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.heartbeat(request));
     }
 
     @Override
-    public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> caller) {
-        return streams.open(caller);
+    public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> responseObserver) {
+        return streams.open(responseObserver);
     }
 
     @Override
-    public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> caller) {
-        mood.answer(caller, () -> namespace.remove(request));
+    public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.remove(request));
     }
 
     @Override
-    public void updateLeader(UpdateLeaderRequest request, StreamObserver<UpdateLeaderResponse> caller) {
-        mood.answer(caller, () -> namespace.updateLeader(request));
+    public void updateLeader(UpdateLeaderRequest request, StreamObserver<UpdateLeaderResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.updateLeader(request));
     }
 
     @Override
-    public void getLeader(GetLeaderRequest request, StreamObserver<GetLeaderResponse> caller) {
-        mood.answer(caller, namespace::leader);
+    public void getLeader(GetLeaderRequest request, StreamObserver<GetLeaderResponse> responseObserver) {
+        faults.respond(responseObserver, namespace::leader);
     }
 
     @Override
-    public void getNodes(GetNodesRequest request, StreamObserver<GetNodesResponse> caller) {
-        mood.answer(caller, () -> namespace.nodes(request));
+    public void getNodes(GetNodesRequest request, StreamObserver<GetNodesResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.nodes(request));
     }
 
     @Override
-    public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> caller) {
-        mood.answer(caller, namespace::stats);
+    public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> responseObserver) {
+        faults.respond(responseObserver, namespace::stats);
     }
 
     @Override
-    public void watchNodes(WatchNodesRequest request, StreamObserver<WatchNodesResponse> caller) {
-        if (mood.admits(caller)) {
-            namespace.watch(request, (ServerCallStreamObserver<WatchNodesResponse>) caller);
+    public void watchNodes(WatchNodesRequest request, StreamObserver<WatchNodesResponse> responseObserver) {
+        if (faults.admits(responseObserver)) {
+            namespace.watch(request, (ServerCallStreamObserver<WatchNodesResponse>) responseObserver);
         }
     }
 
     @Override
-    public void healthCheck(HealthCheckRequest request, StreamObserver<HealthCheckResponse> caller) {
-        mood.answer(caller, namespace::health);
+    public void healthCheck(HealthCheckRequest request, StreamObserver<HealthCheckResponse> responseObserver) {
+        faults.respond(responseObserver, namespace::health);
     }
 }

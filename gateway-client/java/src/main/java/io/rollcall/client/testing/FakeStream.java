@@ -5,48 +5,51 @@ import io.grpc.stub.StreamObserver;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 
-/** One stream of heartbeats: the namespace answers if the mood permits. Guarded by itself. */
+/**
+ * The server side of one heartbeat stream. Delegates each heartbeat to the {@link FakeNamespace}, unless a fault is
+ * injected. Guarded by {@code this}.
+ */
 final class FakeStream implements StreamObserver<HeartbeatRequest> {
 
     private final FakeNamespace namespace;
-    private final FakeMood mood;
-    private final StreamObserver<HeartbeatResponse> caller;
-    private boolean over;
+    private final FaultInjection faults;
+    private final StreamObserver<HeartbeatResponse> responseObserver;
+    private boolean closed;
 
-    FakeStream(FakeNamespace namespace, FakeMood mood, StreamObserver<HeartbeatResponse> caller) {
+    FakeStream(FakeNamespace namespace, FaultInjection faults, StreamObserver<HeartbeatResponse> responseObserver) {
         this.namespace = namespace;
-        this.mood = mood;
-        this.caller = caller;
+        this.faults = faults;
+        this.responseObserver = responseObserver;
     }
 
     @Override
     public synchronized void onNext(HeartbeatRequest request) {
-        if (!over) {
-            over = mood.answerOnStream(caller, () -> namespace.beat(request));
+        if (!closed) {
+            closed = faults.respondOnStream(responseObserver, () -> namespace.heartbeat(request));
         }
     }
 
     @Override
-    public synchronized void onError(Throwable cancelled) {
-        over = true;
+    public synchronized void onError(Throwable cause) {
+        closed = true;
     }
 
     @Override
     public synchronized void onCompleted() {
-        if (!over) {
-            over = true;
-            caller.onCompleted();
+        if (!closed) {
+            closed = true;
+            responseObserver.onCompleted();
         }
     }
 
-    synchronized void end(StatusRuntimeException why) {
-        if (!over) {
-            over = true;
-            caller.onError(why);
+    synchronized void fail(StatusRuntimeException error) {
+        if (!closed) {
+            closed = true;
+            responseObserver.onError(error);
         }
     }
 
     synchronized boolean isOpen() {
-        return !over;
+        return !closed;
     }
 }

@@ -9,42 +9,50 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** The heartbeat streams requested so far, including ended ones. Any thread. */
+/**
+ * Tracks every heartbeat stream that clients have opened on the fake gateway, including streams that were refused or
+ * have closed. Thread-safe.
+ */
 final class FakeStreams {
 
     private final FakeNamespace namespace;
-    private final FakeMood mood;
-    private final List<FakeStream> asked = new CopyOnWriteArrayList<>();
-    private volatile boolean areServed = true;
+    private final FaultInjection faults;
+    private final List<FakeStream> streams = new CopyOnWriteArrayList<>();
+    private volatile boolean isSupported = true;
 
-    FakeStreams(FakeNamespace namespace, FakeMood mood) {
+    FakeStreams(FakeNamespace namespace, FaultInjection faults) {
         this.namespace = namespace;
-        this.mood = mood;
+        this.faults = faults;
     }
 
-    StreamObserver<HeartbeatRequest> open(StreamObserver<HeartbeatResponse> caller) {
-        FakeStream stream = new FakeStream(namespace, mood, caller);
-        asked.add(stream);
-        if (!areServed) {
-            stream.end(FakeMood.refusal(Status.Code.UNIMPLEMENTED, ""));
+    StreamObserver<HeartbeatRequest> open(StreamObserver<HeartbeatResponse> responseObserver) {
+        FakeStream stream = new FakeStream(namespace, faults, responseObserver);
+        streams.add(stream);
+        if (!isSupported) {
+            stream.fail(FaultInjection.refusal(Status.Code.UNIMPLEMENTED, ""));
         }
         return stream;
     }
 
-    void serve(boolean served) {
-        areServed = served;
+    void setSupported(boolean served) {
+        isSupported = served;
     }
 
-    /** @param retryAfter null: not set */
+    /**
+     * Fails all open streams with UNAVAILABLE.
+     *
+     * @param retryAfter the retry delay to send to the clients, or null to send none
+     */
     void breakAll(@Nullable Duration retryAfter) {
-        asked.forEach(stream -> stream.end(FakeMood.refusal(Status.Code.UNAVAILABLE, "STREAM_BROKEN", retryAfter)));
+        streams.forEach(
+                stream -> stream.fail(FaultInjection.refusal(Status.Code.UNAVAILABLE, "STREAM_BROKEN", retryAfter)));
     }
 
-    int asked() {
-        return asked.size();
+    int requestedCount() {
+        return streams.size();
     }
 
     int open() {
-        return (int) asked.stream().filter(FakeStream::isOpen).count();
+        return (int) streams.stream().filter(FakeStream::isOpen).count();
     }
 }

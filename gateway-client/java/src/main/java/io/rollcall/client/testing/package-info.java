@@ -1,4 +1,4 @@
-/** Test support for users of the client: a gateway that misbehaves on demand. */
+/** Test support for applications that use the client: a fake gateway with fault injection. */
 @NullMarked
 package io.rollcall.client.testing;
 

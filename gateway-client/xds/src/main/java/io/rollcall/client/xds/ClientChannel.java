@@ -8,7 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.rollcall.client.GatewayClient;
 import java.util.concurrent.TimeUnit;
 
-/** The channel of a client that nobody else uses, closed with it. Thread-safe. */
+/** A managed channel that owns a {@link GatewayClient} and closes it on shutdown. Thread-safe. */
 final class ClientChannel extends ManagedChannel {
     private final GatewayClient client;
     private final Channel channel;
@@ -29,7 +29,10 @@ final class ClientChannel extends ManagedChannel {
         return channel.authority();
     }
 
-    /** Cancels open calls, too: gRPC ends its stream first. */
+    /**
+     * Closes the client. Unlike a normal graceful shutdown, this cancels open calls. That is safe because gRPC closes
+     * its xDS stream before it shuts down the channel.
+     */
     @Override
     public ManagedChannel shutdown() {
         isShutdown = true;
@@ -52,7 +55,7 @@ final class ClientChannel extends ManagedChannel {
         return isShutdown;
     }
 
-    /** Returns at once: a client has no calls left after it was closed. */
+    /** Returns immediately, because a closed client has no remaining calls. */
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) {
         return isShutdown;

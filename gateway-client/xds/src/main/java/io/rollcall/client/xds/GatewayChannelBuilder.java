@@ -5,11 +5,17 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 
-/** Builds the channel of a {@link io.rollcall.client.GatewayClient}, whose settings count: pings, deadlines, threads. */
+/**
+ * Builds a channel that is backed by a {@link io.rollcall.client.GatewayClient}. Keepalive, deadline and thread
+ * settings come from that client, and any settings made on this builder are ignored.
+ */
 final class GatewayChannelBuilder extends ForwardingChannelBuilder2<GatewayChannelBuilder> {
     private final String target;
     private final GatewayChannelCredentials credentials;
-    /** Takes gRPC's settings, and builds nothing. */
+    /**
+     * A dummy delegate. ForwardingChannelBuilder2 forwards every setter to a delegate, but this delegate never builds a
+     * channel, so the settings have no effect.
+     */
     private final ManagedChannelBuilder<?> ignored;
 
     GatewayChannelBuilder(String target, GatewayChannelCredentials credentials) {

@@ -7,7 +7,10 @@ import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.NodeCredentials;
 import java.util.Optional;
 
-/** Files with which a {@link GatewayClient} connects. gRPC makes channels of them by {@link GatewayChannelProvider}. */
+/**
+ * Channel credentials that hold the paths of the certificate, key, CA and token files for a {@link GatewayClient}.
+ * {@link GatewayChannelProvider} creates the channels that use these credentials.
+ */
 final class GatewayChannelCredentials extends ChannelCredentials {
     static {
         ManagedChannelRegistry.getDefaultRegistry().register(new GatewayChannelProvider());
@@ -21,10 +24,14 @@ final class GatewayChannelCredentials extends ChannelCredentials {
         this.serverName = serverName;
     }
 
-    /** @throws io.rollcall.client.CredentialsException if a file cannot be used */
+    /**
+     * Creates channel credentials after validating the credential files.
+     *
+     * @throws io.rollcall.client.CredentialsException if a file cannot be used
+     */
     static GatewayChannelCredentials of(NodeCredentials files, Optional<String> serverName) {
         GatewayChannelCredentials credentials = new GatewayChannelCredentials(files, serverName);
-        credentials.client("localhost").close(); // it reads them, and does not connect
+        credentials.client("localhost").close(); // Building a client validates the files but does not connect.
         return credentials;
     }
 
@@ -34,9 +41,10 @@ final class GatewayChannelCredentials extends ChannelCredentials {
         return builder.build();
     }
 
-    /** @throws UnsupportedOperationException always: certificate and token belong together */
+    /** @throws UnsupportedOperationException always, because the gateway requires both the certificate and the token */
     @Override
     public ChannelCredentials withoutBearerTokens() {
-        throw new UnsupportedOperationException("a gateway asks for certificate and token");
+        throw new UnsupportedOperationException(
+                "these credentials cannot be used without their bearer token, which the gateway requires");
     }
 }

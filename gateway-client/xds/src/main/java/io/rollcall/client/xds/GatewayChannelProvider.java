@@ -9,8 +9,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Makes channels for {@link GatewayChannelCredentials}, and for no others. Channels of gRPC's own keep their connection
- * when the certificate is renewed, and the gateway then refuses the new token on it, which is bound to the new certificate.
+ * Creates channels for {@link GatewayChannelCredentials}, and for no other credentials.
+ *
+ * <p>gRPC's built-in channels cannot be used, because they keep their existing connection after the client certificate
+ * is renewed. A renewal also replaces the token, and the new token is bound to the new certificate. The gateway would
+ * refuse the new token on a connection that still uses the old certificate.
  */
 final class GatewayChannelProvider extends ManagedChannelProvider {
     @Override
@@ -18,7 +21,10 @@ final class GatewayChannelProvider extends ManagedChannelProvider {
         return true;
     }
 
-    /** Returns the last place: the first provider makes the channels for which nobody names credentials. */
+    /**
+     * Returns the lowest priority, so that this provider never becomes gRPC's default. gRPC uses the highest-priority
+     * provider for all channels that are built without credentials, and this provider cannot create those channels.
+     */
     @Override
     protected int priority() {
         return 0;
@@ -28,17 +34,18 @@ final class GatewayChannelProvider extends ManagedChannelProvider {
     protected NewChannelBuilderResult newChannelBuilder(String target, ChannelCredentials credentials) {
         return credentials instanceof GatewayChannelCredentials gateway
                 ? NewChannelBuilderResult.channelBuilder(new GatewayChannelBuilder(target, gateway))
-                : NewChannelBuilderResult.error("only for xDS credentials of type " + GatewayXdsCredentials.TYPE);
+                : NewChannelBuilderResult.error(
+                        "GatewayChannelProvider supports only xDS credentials of type " + GatewayXdsCredentials.TYPE);
     }
 
     @Override
     protected ManagedChannelBuilder<?> builderForAddress(String name, int port) {
-        throw new UnsupportedOperationException("needs credentials");
+        throw new UnsupportedOperationException("GatewayChannelProvider cannot build a channel without credentials");
     }
 
     @Override
     protected ManagedChannelBuilder<?> builderForTarget(String target) {
-        throw new UnsupportedOperationException("needs credentials");
+        throw new UnsupportedOperationException("GatewayChannelProvider cannot build a channel without credentials");
     }
 
     @Override

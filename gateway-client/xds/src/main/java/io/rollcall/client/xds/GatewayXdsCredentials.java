@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lets gRPC's xDS client connect to a gateway. gRPC finds it by {@link java.util.ServiceLoader}, and uses it for servers
- * whose credentials are of type {@code rollcall} in the bootstrap file:
+ * Lets gRPC's xDS client connect to a gateway. gRPC discovers this provider through {@link java.util.ServiceLoader}. To
+ * use the provider, set the type of a server's credentials to {@code rollcall} in the xDS bootstrap file:
  *
  * <pre>
  * "channel_creds": [{"type": "rollcall", "config": {
@@ -21,25 +21,30 @@ import java.util.TreeSet;
  *     "jwt_token_file": "/etc/node/rollcall/token.jwt"}}]
  * </pre>
  *
- * Optional is {@code server_name}, the name in the gateway's certificate if it is not the host in {@code server_uri}. The
- * files are read again when they change, as {@link NodeCredentials} says. The settings have the names of gRPC's own
- * credentials (gRFC A65, A97).
+ * <p>The optional setting {@code server_name} is the name to expect in the gateway's certificate. Set it if that name
+ * differs from the host in {@code server_uri}. The files are reloaded when they change, as described in
+ * {@link NodeCredentials}. The settings have the same names as those of gRPC's built-in credentials (gRFC A65, A97).
  */
 public final class GatewayXdsCredentials extends XdsCredentialsProvider {
     static final String TYPE = "rollcall";
 
     private static final String CERTIFICATE = "certificate_file";
     private static final String KEY = "private_key_file";
-    private static final String AUTHORITIES = "ca_certificate_file";
+    private static final String CA_CERTIFICATES = "ca_certificate_file";
     private static final String TOKEN = "jwt_token_file";
     private static final String SERVER_NAME = "server_name";
-    private static final Set<String> KNOWN = new TreeSet<>(Set.of(CERTIFICATE, KEY, AUTHORITIES, TOKEN, SERVER_NAME));
+    private static final Set<String> KNOWN_SETTINGS =
+            new TreeSet<>(Set.of(CERTIFICATE, KEY, CA_CERTIFICATES, TOKEN, SERVER_NAME));
 
-    /** Called by gRPC. */
+    /**
+     * Creates the provider. This constructor is public only so that gRPC can load the class through
+     * {@link java.util.ServiceLoader}.
+     */
     public GatewayXdsCredentials() {}
 
     /**
-     * Reads the files once, so that the first call fails with what is wrong with them.
+     * Creates the credentials from the {@code config} object in the xDS bootstrap file. The credential files are
+     * validated here, so that an invalid file is reported with a specific error on the application's first call.
      *
      * @throws IllegalArgumentException if a setting is missing or unknown
      * @throws io.rollcall.client.CredentialsException if a file cannot be used
@@ -47,21 +52,21 @@ public final class GatewayXdsCredentials extends XdsCredentialsProvider {
     @Override
     protected ChannelCredentials newChannelCredentials(Map<String, ?> config) {
         for (String name : config.keySet()) {
-            if (!KNOWN.contains(name)) {
-                throw new IllegalArgumentException(
-                        "credentials of type " + TYPE + ": unknown setting " + name + " (expected: " + KNOWN + ")");
+            if (!KNOWN_SETTINGS.contains(name)) {
+                throw new IllegalArgumentException("credentials of type " + TYPE + ": unknown setting " + name
+                        + " (expected: " + KNOWN_SETTINGS + ")");
             }
         }
         NodeCredentials files = new NodeCredentials(
-                file(config, CERTIFICATE), file(config, KEY), file(config, AUTHORITIES), file(config, TOKEN));
+                file(config, CERTIFICATE), file(config, KEY), file(config, CA_CERTIFICATES), file(config, TOKEN));
         return GatewayChannelCredentials.of(files, text(config, SERVER_NAME));
     }
 
     private static Path file(Map<String, ?> config, String name) {
         return text(config, name)
                 .map(Path::of)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "credentials of type " + TYPE + ": no " + name + " (expected: the path of a file)"));
+                .orElseThrow(() -> new IllegalArgumentException("credentials of type " + TYPE + ": missing setting "
+                        + name + " (expected: the path of a file)"));
     }
 
     private static Optional<String> text(Map<String, ?> config, String name) {
@@ -78,7 +83,7 @@ public final class GatewayXdsCredentials extends XdsCredentialsProvider {
         return true;
     }
 
-    /** Returns gRPC's default. */
+    /** Returns the priority that gRPC recommends as the default for a credentials provider. */
     @Override
     public int priority() {
         return 5;

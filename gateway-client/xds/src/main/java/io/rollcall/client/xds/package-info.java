@@ -1,4 +1,4 @@
-/** Certificate and token for gRPC's xDS client, which brings neither by itself. */
+/** Channel credentials that let gRPC's xDS client authenticate to a gateway with a certificate and a token. */
 @NullMarked
 package io.rollcall.client.xds;
 

@@ -7,11 +7,14 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Programs use the jar by a bootstrap file. */
+/**
+ * Checks that this jar exposes no API other than the provider that gRPC loads. Applications use the jar only through an
+ * xDS bootstrap file.
+ */
 @AnalyzeClasses(packages = "io.rollcall.client.xds", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule onlyWhatGrpcLoads_isPublic = classes()
+    static final ArchRule onlyTheProviderThatGrpcLoads_isPublic = classes()
             .that()
             .doNotHaveSimpleName(GatewayXdsCredentials.class.getSimpleName())
             .and()
@@ -20,7 +23,7 @@ class ArchitectureTest {
             .notBePublic();
 
     @ArchTest
-    static final ArchRule needsGrpcAndTheClientAlone = classes()
+    static final ArchRule module_dependsOnlyOnGrpcAndTheClient = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "io.grpc..", "io.rollcall.client..", "org.jspecify..");

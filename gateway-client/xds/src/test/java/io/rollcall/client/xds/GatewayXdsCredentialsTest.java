@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What gRPC does with a bootstrap file; the calls themselves are tested with the real gateway. */
+/**
+ * Tests how gRPC loads these credentials from an xDS bootstrap file. The system tests cover calls to a real gateway.
+ */
 class GatewayXdsCredentialsTest {
     @TempDir
     private static Path dir;
@@ -49,7 +51,7 @@ class GatewayXdsCredentialsTest {
     }
 
     @Test
-    void grpc_findsIt_andMakesItsChannel() {
+    void grpc_discoversTheProvider_andCreatesAChannel() {
         assertThat(ServiceLoader.load(XdsCredentialsProvider.class))
                 .hasAtLeastOneElementOfType(GatewayXdsCredentials.class);
         ChannelCredentials credentials = provider.newChannelCredentials(with("server_name", "gateway.example"));
@@ -59,9 +61,13 @@ class GatewayXdsCredentialsTest {
         assertThat(channel.shutdown().isTerminated()).isTrue();
     }
 
-    /** Planted bug: its priority is 10, so it is asked for every plaintext channel of the program, and has none. */
+    /**
+     * Verifies that registering the Rollcall channel provider does not affect the application's other channels. If the
+     * provider's priority were too high, gRPC would select the provider for plaintext channels, which the provider
+     * cannot create.
+     */
     @Test
-    void otherChannels_areMadeAsBefore() {
+    void otherChannels_areUnaffected() {
         provider.newChannelCredentials(config);
         ManagedChannel channel = Grpc.newChannelBuilder("10.0.0.1:8090", InsecureChannelCredentials.create())
                 .build();
@@ -71,18 +77,19 @@ class GatewayXdsCredentialsTest {
     }
 
     @Test
-    void settingsAndFiles_thatCannotBeUsed_areNamed() throws IOException {
+    void invalidSettingsAndFiles_areNamedInTheError() throws IOException {
         Map<String, String> without = new HashMap<>(config);
         without.remove("jwt_token_file");
         assertThatThrownBy(() -> provider.newChannelCredentials(without))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("credentials of type rollcall: no jwt_token_file (expected: the path of a file)");
+                .hasMessage(
+                        "credentials of type rollcall: missing setting jwt_token_file (expected: the path of a file)");
         assertThatThrownBy(() -> provider.newChannelCredentials(with("token_file", "x")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("unknown setting token_file", "jwt_token_file");
         Path empty = Files.writeString(dir.resolve("empty"), "");
         assertThatThrownBy(() -> provider.newChannelCredentials(with("jwt_token_file", empty.toString())))
                 .isInstanceOf(CredentialsException.class)
-                .hasMessageContaining(empty + " holds no token");
+                .hasMessageContaining(empty + " does not contain a token");
     }
 }

@@ -1,61 +1,63 @@
 package io.rollcall.server.access;
 
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.Caller.NodeCaller;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.v1.Permission;
 
 /**
- * Checks a caller against the permission of a method: when its call begins, and for each of its messages, once the node
- * that it concerns is known. The namespace of that node comes from the caller, never from the request.
+ * Checks whether a caller has the permission that a method requires. When a call starts, this class checks that the
+ * method is open to the kind of caller (node or operator). If a request message specifies a target node, this class
+ * also checks that the caller may act on that node. The target node is always in the caller's own namespace, because
+ * requests cannot specify a namespace.
  */
 final class Access {
     private Access() {}
 
     /**
-     * Returns if callers of this kind may call the method.
+     * Checks that this kind of caller (node or operator) may call the method.
      *
-     * @param method its name without its service
-     * @throws io.rollcall.server.failure.RefusedException NOT_PERMITTED otherwise
+     * @param method the method name without the service name
+     * @throws io.rollcall.server.error.RefusedException NOT_PERMITTED if the caller may not call the method
      */
     static void requireMayCall(Permission permission, Caller caller, String method) {
         boolean isNode = caller instanceof NodeCaller;
-        if (!admits(permission, isNode)) {
-            throw Refusal.NOT_PERMITTED.because(
-                    method + ": not for " + caller + " (expected: " + (isNode ? "an operator" : "a node") + ")");
+        if (!permits(permission, isNode)) {
+            throw Refusal.NOT_PERMITTED.because(method + ": not permitted for " + caller + " (only "
+                    + (isNode ? "an operator" : "a node") + " may call this method)");
         }
     }
 
-    private static boolean admits(Permission permission, boolean node) {
+    private static boolean permits(Permission permission, boolean isNode) {
         return switch (permission) {
             case CERTIFICATE_HOLDER, MEMBER_OR_OPERATOR, NODE_ITSELF_OR_OPERATOR -> true;
-            case NODE_ITSELF, ANY_NODE -> node;
-            case OPERATOR -> !node;
+            case NODE_ITSELF, ANY_NODE -> isNode;
+            case OPERATOR -> !isNode;
             case PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
         };
     }
 
     /**
-     * Returns if the caller may act on this node: it is the node itself, or an operator and the method permits
-     * operators.
+     * Checks that the caller may act on the given node. A node may act only on itself. An operator may act on any node
+     * if the method permits operators.
      *
-     * @param field that names the node
-     * @throws io.rollcall.server.failure.RefusedException BAD_FIELD if the field names no node, NOT_PERMITTED if the
-     *     caller may not act on it
+     * @param field the name of the request field that holds the node id
+     * @throws io.rollcall.server.error.RefusedException BAD_FIELD if the node id is out of range, or NOT_PERMITTED if
+     *     the caller may not act on the node
      */
-    static void requireMayConcern(Permission permission, Caller caller, String field, int node) {
+    static void requireMayActOn(Permission permission, Caller caller, String field, int node) {
         if (node < 1) {
             throw Refusal.BAD_FIELD.because(field + ": " + node + " (expected: " + NodeId.RANGE + ")");
         }
         if (caller instanceof NodeCaller self) {
             if (self.node().value() != node) {
-                throw Refusal.NOT_PERMITTED.because(
-                        field + ": " + node + " (expected: " + self.node() + ", the node of your certificate)");
+                throw Refusal.NOT_PERMITTED.because(field + ": " + node + " (expected: " + self.node()
+                        + ", the node id in your client certificate)");
             }
         } else if (permission != Permission.NODE_ITSELF_OR_OPERATOR) {
             throw Refusal.NOT_PERMITTED.because(
-                    field + ": " + node + " (expected: a node about itself; this is an operator's certificate)");
+                    field + ": " + node + " (only the node itself may make this request, not an operator)");
         }
     }
 }

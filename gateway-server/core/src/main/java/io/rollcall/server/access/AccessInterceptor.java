@@ -7,8 +7,11 @@ import io.grpc.ServerInterceptor;
 import io.rollcall.server.identity.grpc.CurrentCall;
 
 /**
- * Refuses callers of the wrong kind before their requests are read. {@link SubjectInterceptor} checks which node a
- * request concerns. Runs after the {@link io.rollcall.server.identity.grpc.IdentityInterceptor}.
+ * Refuses a call if this kind of caller (node or operator) may not call the method. This check happens before the
+ * request is read. {@link SubjectInterceptor} later checks that the caller may act on the node that each request names.
+ *
+ * <p>This interceptor must run after the {@link io.rollcall.server.identity.grpc.IdentityInterceptor}, which identifies
+ * the caller.
  */
 public final class AccessInterceptor implements ServerInterceptor {
     private final MethodPermissions permissions;

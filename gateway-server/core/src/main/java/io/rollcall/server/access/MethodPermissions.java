@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.RequiredCredentials;
 import io.rollcall.v1.GatewayProto;
@@ -18,25 +18,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps each method to who may call it, and to the field of its requests that names the node they concern. Uses the
- * proto's options for the gateway's own methods, and a fixed table for those of other services.
+ * Maps each method to its required permission and to the request field that identifies the target node. The gateway's
+ * own methods declare the permission and the field as options in the .proto file. Methods of other services are listed
+ * in a fixed table in this class. For example:
  *
  * <pre>
- * rollcall.v1.GatewayService/Heartbeat   NODE_ITSELF         node_id   from the options
- * GatewayService/Heartbeat               NODE_ITSELF         node_id   the same, under the bare name
- * grpc.health.v1.Health/Check            CERTIFICATE_HOLDER            from the table
+ * method                                 permission          field     source
+ * rollcall.v1.GatewayService/Heartbeat   NODE_ITSELF         node_id   proto options
+ * GatewayService/Heartbeat (legacy name) NODE_ITSELF         node_id   proto options
+ * grpc.health.v1.Health/Check            CERTIFICATE_HOLDER            fixed table
  * </pre>
  *
- * A served method that is missing here is a defect, found at construction or by {@link #requireAll}. Calls of any other
- * method are refused. Immutable; any thread.
+ * It is a bug for the gateway to serve a method that has no declared permission. The constructor and
+ * {@link #requireAll} detect such methods. Calls to unknown methods are refused. This class is immutable and
+ * thread-safe.
  *
- * <p>Reads generated descriptors, although it is not a service, interceptor or messages class: they hold the option.
+ * <p>By convention, only services, interceptors and message converters use generated protobuf descriptors. This class
+ * is an exception, because it must read the permission option from the descriptors.
  */
 public final class MethodPermissions {
-    /** The name under which nodes that know no package call the gateway. */
+    /** The service name that legacy clients use. This name has no proto package prefix. */
     public static final String BARE_SERVICE = "GatewayService";
 
-    /** The methods served under {@link #BARE_SERVICE}: these eight, and never a newer one. */
+    /** The methods served under {@link #BARE_SERVICE}. This set is fixed; new methods are never added to it. */
     public static final Set<String> BARE_METHODS = Set.of(
             "RegisterNode",
             "GetNodes",
@@ -47,10 +51,13 @@ public final class MethodPermissions {
             "RemoveNode",
             "GetStats");
 
-    /** The request of http_sd. A gRPC call of this name would reach no service. */
+    /**
+     * The name that the permission table uses for Prometheus HTTP service discovery (http_sd) requests. These are plain
+     * HTTP requests, so they have no gRPC method name.
+     */
     public static final String TARGETS = "GET /sd/v1/targets";
 
-    private static final Map<String, Permission> FOREIGN = Map.of(
+    private static final Map<String, Permission> STANDARD_METHODS = Map.of(
             "grpc.health.v1.Health/Check",
             Permission.CERTIFICATE_HOLDER,
             "grpc.health.v1.Health/Watch",
@@ -62,16 +69,16 @@ public final class MethodPermissions {
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
             Permission.MEMBER_OR_OPERATOR);
 
-    /** Aggregated xDS and http_sd, whose clients may be unable to send a token. */
-    private static final List<String> MESH =
+    /** The discovery APIs (aggregated xDS and http_sd), whose clients may be unable to send a token. */
+    private static final List<String> DISCOVERY_METHODS =
             List.of("envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources", TARGETS);
 
     private final Map<String, Rule> byFullName = new HashMap<>();
 
     /**
-     * What a method requires of its callers.
+     * The requirements that a method places on its callers.
      *
-     * @param subject the field of its requests that names the node they concern; null: they concern none
+     * @param subject the request field that identifies the target node, or null if the method has no target node
      */
     record Rule(Permission permission, @Nullable Subject subject, RequiredCredentials credentials) {
         Rule(Permission permission, @Nullable Subject subject) {
@@ -84,7 +91,11 @@ public final class MethodPermissions {
         }
     }
 
-    /** @param name of the field, which protobuf decodes each time that it is asked */
+    /**
+     * The request field that holds the id of the node that the request acts on.
+     *
+     * @param name the field name, cached because protobuf decodes the name on every access
+     */
     record Subject(FieldDescriptor field, String name) {
         Subject(FieldDescriptor field) {
             this(field, field.getName());
@@ -92,17 +103,17 @@ public final class MethodPermissions {
     }
 
     /**
-     * @throws IllegalStateException if a method of the gateway declares no permission, or one that its request
-     *     contradicts
+     * @throws IllegalStateException if a gateway method declares no permission, or if the request fields that are
+     *     marked with the {@code (subject)} option do not match that permission in number or type
      */
     public MethodPermissions() {
         this(GatewayProto.getDescriptor().findServiceByName(BARE_SERVICE));
     }
 
     MethodPermissions(ServiceDescriptor service) {
-        FOREIGN.forEach((name, permission) -> byFullName.put(name, new Rule(permission, null)));
-        MESH.forEach(name ->
-                byFullName.put(name, new Rule(Permission.MEMBER_OR_OPERATOR, null, RequiredCredentials.OF_MESH)));
+        STANDARD_METHODS.forEach((name, permission) -> byFullName.put(name, new Rule(permission, null)));
+        DISCOVERY_METHODS.forEach(name ->
+                byFullName.put(name, new Rule(Permission.MEMBER_OR_OPERATOR, null, RequiredCredentials.DISCOVERY)));
         for (MethodDescriptor method : service.getMethods()) {
             Permission permission = method.getOptions().getExtension(GatewayProto.permission);
             if (permission == Permission.PERMISSION_UNSPECIFIED) {
@@ -116,20 +127,24 @@ public final class MethodPermissions {
         }
     }
 
-    /** Returns the one field if a node may act only on itself; null otherwise. */
+    /**
+     * Returns the request field that holds the target node's id, or null if the permission is neither
+     * {@code NODE_ITSELF} nor {@code NODE_ITSELF_OR_OPERATOR}. Under those two permissions, a node may act only on
+     * itself.
+     */
     private static @Nullable Subject subject(MethodDescriptor method, Permission permission) {
         List<FieldDescriptor> subjects = method.getInputType().getFields().stream()
                 .filter(field -> field.getOptions().getExtension(GatewayProto.subject))
                 .toList();
-        boolean isAboutItself =
-                permission == Permission.NODE_ITSELF || permission == Permission.NODE_ITSELF_OR_OPERATOR;
-        if (!isAboutItself && subjects.isEmpty()) {
+        boolean isSelfOnly = permission == Permission.NODE_ITSELF || permission == Permission.NODE_ITSELF_OR_OPERATOR;
+        if (!isSelfOnly && subjects.isEmpty()) {
             return null;
         }
-        if (!isAboutItself || subjects.size() != 1 || !isNodeId(subjects.get(0))) {
-            throw new IllegalStateException(method.getFullName() + " is for " + permission + ": "
-                    + method.getInputType().getName() + " has " + subjects.size() + " fields with option (subject)"
-                    + (isAboutItself ? " (expected: one, an int32)" : " (expected: none)"));
+        if (!isSelfOnly || subjects.size() != 1 || !isNodeId(subjects.get(0))) {
+            throw new IllegalStateException(method.getFullName() + " has permission " + permission
+                    + ", but its request "
+                    + method.getInputType().getName() + " has " + subjects.size() + " field(s) with the subject option"
+                    + (isSelfOnly ? " (expected: one int32 field)" : " (expected: none)"));
         }
         return new Subject(subjects.get(0));
     }
@@ -138,7 +153,11 @@ public final class MethodPermissions {
         return field.getType() == FieldDescriptor.Type.INT32 && !field.isRepeated();
     }
 
-    /** @throws IllegalStateException if a method of these services has no permission; call it at start */
+    /**
+     * Checks that every method of the given services has a permission. Call this at startup.
+     *
+     * @throws IllegalStateException if a method has no permission
+     */
     public void requireAll(Collection<ServerServiceDefinition> services) {
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
@@ -151,25 +170,25 @@ public final class MethodPermissions {
     }
 
     /**
-     * Returns what calls of the method must bring.
+     * Returns the credentials that a call to the method must present.
      *
-     * @throws io.rollcall.server.failure.RefusedException METHOD_UNKNOWN, if there is no such method
+     * @throws io.rollcall.server.error.RefusedException METHOD_UNKNOWN if there is no such method
      */
     public RequiredCredentials credentials(io.grpc.MethodDescriptor<?, ?> method) {
         return rule(method).credentials();
     }
 
     /**
-     * As {@link #credentials(io.grpc.MethodDescriptor)}, for a request that is no gRPC call, such as {@link #TARGETS}.
+     * Returns the credentials required for a non-gRPC request, such as {@link #TARGETS}.
      */
     public RequiredCredentials credentials(String request) {
         return rule(request).credentials();
     }
 
     /**
-     * Returns if the caller may make a request that is no gRPC call, such as {@link #TARGETS}.
+     * Checks that the caller may make a non-gRPC request, such as {@link #TARGETS}.
      *
-     * @throws io.rollcall.server.failure.RefusedException NOT_PERMITTED otherwise
+     * @throws io.rollcall.server.error.RefusedException NOT_PERMITTED if the caller may not make the request
      */
     public void requireMayCall(String request, Caller caller) {
         Access.requireMayCall(rule(request).permission(), caller, request);
@@ -192,6 +211,7 @@ public final class MethodPermissions {
     }
 
     private static IllegalStateException undeclared(String method) {
-        return new IllegalStateException(method + " does not say who may call it: declare option (permission)");
+        return new IllegalStateException(
+                method + " declares no permission; add the 'permission' option to the method in the .proto file");
     }
 }

@@ -9,8 +9,9 @@ import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 
 /**
- * Refuses requests that concern a node on which their caller may not act. Checks each message of a call, streams
- * included. Runs right before the gateway's service, where requests are messages; further out they are bytes.
+ * Refuses a request if the caller may not act on the node that the request names. Every message of a call is checked,
+ * including stream messages. This interceptor must be the last one before the service, because earlier interceptors
+ * receive requests as raw bytes and cannot read their fields.
  */
 public final class SubjectInterceptor implements ServerInterceptor {
     private final MethodPermissions permissions;
@@ -25,16 +26,16 @@ public final class SubjectInterceptor implements ServerInterceptor {
         MethodPermissions.Rule rule = permissions.rule(call.getMethodDescriptor());
         ServerCall.Listener<Q> service = next.startCall(call, headers);
         MethodPermissions.Subject subject = rule.subject();
-        return subject == null ? service : new Concerned<>(service, CurrentCall.caller(), rule, subject);
+        return subject == null ? service : new SubjectCheckingListener<>(service, CurrentCall.caller(), rule, subject);
     }
 
-    private static final class Concerned<Q> extends ServerCall.Listener<Q> {
+    private static final class SubjectCheckingListener<Q> extends ServerCall.Listener<Q> {
         private final ServerCall.Listener<Q> service;
         private final Caller caller;
         private final MethodPermissions.Rule rule;
         private final MethodPermissions.Subject subject;
 
-        Concerned(
+        SubjectCheckingListener(
                 ServerCall.Listener<Q> service,
                 Caller caller,
                 MethodPermissions.Rule rule,
@@ -48,7 +49,7 @@ public final class SubjectInterceptor implements ServerInterceptor {
         @Override
         public void onMessage(Q message) {
             int node = (Integer) ((Message) message).getField(subject.field());
-            Access.requireMayConcern(rule.permission(), caller, subject.name(), node);
+            Access.requireMayActOn(rule.permission(), caller, subject.name(), node);
             service.onMessage(message);
         }
 

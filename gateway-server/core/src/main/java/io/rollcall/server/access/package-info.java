@@ -1,4 +1,6 @@
-/** Authorization: checks the caller against the permission that each method declares in the proto. */
+/**
+ * Authorization: checks that the caller has the permission that the method requires, as declared in the .proto file.
+ */
 @NullMarked
 package io.rollcall.server.access;
 

@@ -10,7 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.DeferredRefusal;
+import io.rollcall.server.error.DeferredRefusal;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.namespace.NamespaceName;
@@ -22,39 +22,40 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Limits each namespace's rates and the memory that its open calls may hold. Heartbeats are exempt from the rates. Runs
- * after the access check, so that no caller uses another's share, and refuses before a service does any work.
+ * Limits each namespace's request rates, and the memory that the namespace's open calls may hold. Heartbeats are exempt
+ * from the rate limits. This interceptor runs after authentication and authorization, so that no caller can consume
+ * another namespace's quota. A call that exceeds a limit is refused before the service does any work.
  *
- * <p>Threads: the event loops; replies come from any thread.
+ * <p>Calls are intercepted on the event loops. Replies may be sent from any thread.
  */
 public final class AdmissionInterceptor implements ServerInterceptor {
     private final MethodTraffic traffic;
     private final NamespaceQuotas quotas;
     private final TimeMeter time;
     private final RandomGenerator random;
-    private final int mostHeaderBytes;
-    private final Map<NamespaceName, NamespaceRates> rates = new ConcurrentHashMap<>();
-    private final Map<NamespaceName, OpenCalls> open = new ConcurrentHashMap<>();
+    private final int maxHeaderBytes;
+    private final Map<NamespaceName, NamespaceRateLimiter> rateLimiters = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, OpenCalls> openCalls = new ConcurrentHashMap<>();
 
     /**
      * @param nanos the monotonic clock
-     * @param random spreads the retries; used from many threads at once
-     * @param mostHeaderBytes that a call may bring
+     * @param random the source of jitter for retry delays; must be thread-safe
+     * @param maxHeaderBytes the maximum size of a call's headers
      */
     public AdmissionInterceptor(
             MethodTraffic traffic,
             NamespaceQuotas quotas,
             LongSupplier nanos,
             RandomGenerator random,
-            int mostHeaderBytes) {
+            int maxHeaderBytes) {
         this.traffic = traffic;
         this.quotas = quotas;
-        this.time = new Nanos(nanos);
+        this.time = new MonotonicTimeMeter(nanos);
         this.random = random;
-        this.mostHeaderBytes = mostHeaderBytes;
+        this.maxHeaderBytes = maxHeaderBytes;
     }
 
-    private record Nanos(LongSupplier nanos) implements TimeMeter {
+    private record MonotonicTimeMeter(LongSupplier nanos) implements TimeMeter {
         @Override
         public long currentTimeNanos() {
             return nanos.getAsLong();
@@ -71,57 +72,67 @@ public final class AdmissionInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
-        Settings present = quotas.of(namespace);
+        Settings limits = quotas.of(namespace);
         Traffic kind = traffic.of(call.getMethodDescriptor());
-        NamespaceRates admitting = kind == Traffic.HEARTBEAT ? null : ratesOf(namespace, present);
+        NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : rateLimiterOf(namespace, limits);
         Context context = Context.current();
-        if (admitting != null && kind == Traffic.CHANGE) {
-            admitting.admitChange();
-            // Only the decision shows whether it changes enough to be refused.
-            context = admitting
-                    .members()
-                    .take(caller)
+        if (limiter != null && kind == Traffic.CHANGE) {
+            limiter.admitWrite();
+            // If the node is over its own write rate limit, store the refusal in the gRPC context instead of throwing
+            // it. The write is refused later, unless the write turns out to change little or nothing (see
+            // DeferredRefusal).
+            context = limiter.nodeLimiter()
+                    .tryAcquire(caller)
                     .map(refusal -> Context.current().withValue(DeferredRefusal.KEY, refusal))
                     .orElse(context);
-        } else if (admitting != null) {
-            admitting.admitRead();
+        } else if (limiter != null) {
+            limiter.admitRead();
         }
-        OpenCalls calls = openOf(namespace);
-        if (admitting == null) {
-            return start(heartbeat(call, headers, calls, present), headers, next);
+        OpenCalls calls = openCallsOf(namespace);
+        if (limiter == null) {
+            return start(countHeartbeat(call, headers, calls, limits), headers, next);
         }
-        ReadCost cost = new ReadCost(admitting);
-        Context costing = context.withValue(ReadCost.KEY, cost);
+        ReadCost cost = new ReadCost(limiter);
+        Context contextWithCost = context.withValue(ReadCost.KEY, cost);
         if (isUnary(call)) {
             return start(
-                    new CountedUnary<>(call, size(call, headers), calls, present, cost), headers, in(costing, next));
+                    new CountedUnary<>(call, headerSize(call, headers), calls, limits, cost),
+                    headers,
+                    withContext(contextWithCost, next));
         }
-        CountedStream<Q, R> stream = CountedStream.of(call, size(call, headers), calls, present);
-        return start(stream, headers, in(costing.withValue(CallMemory.KEY, stream::keep), next));
+        CountedStream<Q, R> stream = CountedStream.of(call, headerSize(call, headers), calls, limits);
+        return start(
+                stream,
+                headers,
+                withContext(contextWithCost.withValue(CallMemory.KEY, stream::setRetainedBytes), next));
     }
 
-    private static <Q, R> ServerCallHandler<Q, R> in(Context context, ServerCallHandler<Q, R> next) {
+    private static <Q, R> ServerCallHandler<Q, R> withContext(Context context, ServerCallHandler<Q, R> next) {
         return (call, headers) -> Contexts.interceptCall(context, call, headers, next);
     }
 
     /**
-     * Admits a read that comes by another protocol than gRPC; its caller closes it.
+     * Applies the namespace's quotas to a read request that arrives over a protocol other than gRPC, such as HTTP. The
+     * caller must close the returned object when the request is finished.
      *
-     * @throws io.rollcall.server.failure.RefusedException if the namespace has reached one of its limits
+     * @throws io.rollcall.server.error.RefusedException if the namespace has reached one of its limits
      */
     public CountedRead admitRead(NamespaceName namespace) {
-        Settings present = quotas.of(namespace);
-        NamespaceRates admitting = ratesOf(namespace, present);
-        admitting.admitRead();
-        return new CountedRead(openOf(namespace), present, mostHeaderBytes, new ReadCost(admitting));
+        Settings limits = quotas.of(namespace);
+        NamespaceRateLimiter limiter = rateLimiterOf(namespace, limits);
+        limiter.admitRead();
+        return new CountedRead(openCallsOf(namespace), limits, maxHeaderBytes, new ReadCost(limiter));
     }
 
-    /** A unary heartbeat counts the most header bytes it may have: measuring them would make it a tenth slower. */
-    private <Q, R> CountedCall<Q, R> heartbeat(
-            ServerCall<Q, R> call, Metadata headers, OpenCalls calls, Settings present) {
+    /**
+     * Starts counting a heartbeat call or stream against the quotas. For a unary heartbeat, the headers are assumed to
+     * have the maximum allowed size, because measuring them would slow the call down by about 10%.
+     */
+    private <Q, R> CountedCall<Q, R> countHeartbeat(
+            ServerCall<Q, R> call, Metadata headers, OpenCalls calls, Settings limits) {
         return isUnary(call)
-                ? new CountedUnary<>(call, mostHeaderBytes, calls, present, null)
-                : CountedStream.ofHeartbeats(call, size(call, headers), calls, present);
+                ? new CountedUnary<>(call, maxHeaderBytes, calls, limits, null)
+                : CountedStream.ofHeartbeats(call, headerSize(call, headers), calls, limits);
     }
 
     private static boolean isUnary(ServerCall<?, ?> call) {
@@ -129,9 +140,11 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     }
 
     /**
-     * gRPC keeps token, authority and accepted encodings as long as the call is open; the other headers depend on gRPC.
+     * Returns the size in bytes of a call's headers, including the HTTP/2 {@code :authority} header. While the call is
+     * open, gRPC keeps at least the bearer token, the authority and the accepted encodings in memory. It may keep other
+     * headers as well, so all headers are counted.
      */
-    private static int size(ServerCall<?, ?> call, Metadata headers) {
+    private static int headerSize(ServerCall<?, ?> call, Metadata headers) {
         String authority = call.getAuthority();
         int bytes = authority == null ? 0 : authority.length();
         for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
@@ -143,32 +156,32 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     private static <Q, R> ServerCall.Listener<Q> start(
             CountedCall<Q, R> counted, Metadata headers, ServerCallHandler<Q, R> next) {
         try {
-            return counted.listening(next.startCall(counted, headers));
+            return counted.wrapListener(next.startCall(counted, headers));
         } catch (RuntimeException | Error e) {
-            counted.ended();
+            counted.onClosed();
             throw e;
         }
     }
 
-    /** Starts again when the namespace's quotas have changed. */
-    private NamespaceRates ratesOf(NamespaceName namespace, Settings present) {
-        NamespaceRates known = rates.get(namespace);
-        return known != null && known.quotas().equals(present)
-                ? known
-                : rates.compute(
+    /** Returns the namespace's rate limiters. Creates new limiters if the namespace's quotas have changed. */
+    private NamespaceRateLimiter rateLimiterOf(NamespaceName namespace, Settings limits) {
+        NamespaceRateLimiter existing = rateLimiters.get(namespace);
+        return existing != null && existing.quotas().equals(limits)
+                ? existing
+                : rateLimiters.compute(
                         namespace,
-                        (name, old) -> old != null && old.quotas().equals(present)
+                        (name, old) -> old != null && old.quotas().equals(limits)
                                 ? old
-                                : new NamespaceRates(present, time, random));
+                                : new NamespaceRateLimiter(limits, time, random));
     }
 
-    /** Returns what a namespace's open calls hold. */
-    public OpenCalls.Use use(NamespaceName namespace) {
-        return openOf(namespace).use();
+    /** Returns the current resource usage of a namespace's open calls. */
+    public OpenCalls.Usage usage(NamespaceName namespace) {
+        return openCallsOf(namespace).usage();
     }
 
-    private OpenCalls openOf(NamespaceName namespace) {
-        OpenCalls known = open.get(namespace);
-        return known != null ? known : open.computeIfAbsent(namespace, name -> new OpenCalls());
+    private OpenCalls openCallsOf(NamespaceName namespace) {
+        OpenCalls existing = openCalls.get(namespace);
+        return existing != null ? existing : openCalls.computeIfAbsent(namespace, name -> new OpenCalls());
     }
 }

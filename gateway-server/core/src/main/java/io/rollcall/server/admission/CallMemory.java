@@ -3,22 +3,26 @@ package io.rollcall.server.admission;
 import io.grpc.Context;
 
 /**
- * What a service keeps in memory for the stream that this thread is serving, such as the names that its client asked
- * for. Counts against {@code quota-call-memory} until the stream is over, beside the fixed cost of each call.
+ * Accounts for the memory that a service retains for a stream, such as the resource names that an xDS client subscribed
+ * to. Until the stream closes, this memory counts against {@code quota-call-memory}, in addition to the fixed amount
+ * that is charged for every open call.
  */
 @FunctionalInterface
 public interface CallMemory {
     Context.Key<CallMemory> KEY = Context.keyWithDefault("rollcall-call-memory", bytes -> {});
 
-    /** Returns the memory of the call that this thread is serving; uncounted outside of a counted stream. */
+    /**
+     * Returns the {@code CallMemory} of the current gRPC stream. If there is no current stream, or the stream is not
+     * subject to quotas, returns a no-op implementation.
+     */
     static CallMemory current() {
         return KEY.get();
     }
 
     /**
-     * Reports how much is kept from now on, in place of what was reported before. Any thread.
+     * Sets the number of bytes that the service retains, replacing the previous value. May be called from any thread.
      *
-     * @throws io.rollcall.server.failure.RefusedException if the namespace's calls have no room for it
+     * @throws io.rollcall.server.error.RefusedException if the namespace would exceed its call memory quota
      */
-    void keep(long bytes);
+    void setRetainedBytes(long bytes);
 }

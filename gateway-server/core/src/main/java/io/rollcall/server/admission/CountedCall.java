@@ -7,43 +7,46 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.RefusalStatus;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that counts against its namespace's limits until it ends. Its replies count until the client has them; each
- * kind of call finds that out differently.
+ * A call that counts against its namespace's quotas until it completes or is canceled. Each reply counts against
+ * {@code quota-buffered-bytes} until it has been delivered to the client. Subclasses determine when a reply has been
+ * delivered.
  */
 abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     final OpenCalls calls;
-    final Settings present;
+    final Settings quotas;
     private final ServerCall<Q, R> call;
     private final int headerBytes;
-    private final InboundBuffering.@Nullable Request request;
+    private final InboundBuffering.@Nullable RequestTracer request;
 
     /**
-     * Starts counting.
+     * Starts counting the call against the quotas.
      *
-     * @throws RefusedException if there is no room for it
+     * @throws RefusedException if the namespace has reached its limit of open calls or of call memory
      */
-    CountedCall(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings present) {
+    CountedCall(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings quotas) {
         super(call);
         this.call = call;
         this.calls = calls;
-        this.present = present;
+        this.quotas = quotas;
         this.headerBytes = headerBytes;
         this.request = InboundBuffering.current();
-        calls.begin(headerBytes, present);
+        calls.begin(headerBytes, quotas);
         if (request != null) {
-            request.countFor(
-                    calls, present, call.getMethodDescriptor().getType().clientSendsOneMessage(), this::refuse);
+            request.startCounting(
+                    calls, quotas, call.getMethodDescriptor().getType().clientSendsOneMessage(), this::refuse);
         }
     }
 
-    // Forwarded here, not in gRPC's class: see RefusalInterceptor.Guard.
+    // The next three overrides are an optimization. The inherited methods would also delegate to the wrapped call, but
+    // they are shared by every subclass of gRPC's forwarding class. The JIT compiler therefore sees many receiver types
+    // in the inherited methods, and cannot inline the delegation.
     @Override
     public final void request(int messages) {
         call.request(messages);
@@ -59,23 +62,23 @@ abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         call.close(status, trailers);
     }
 
-    /** The client is ready for more. */
-    abstract void ready();
+    /** Called when the transport is ready to accept more messages. */
+    abstract void onTransportReady();
 
-    /** Stops counting what was sent. */
+    /** Stops counting this call's replies against {@code quota-buffered-bytes}. */
     abstract void releaseReplies();
 
-    /** Call it once. */
-    final void ended() {
+    /** Releases all quota that this call holds. Must be called exactly once. */
+    final void onClosed() {
         releaseReplies();
         calls.end(headerBytes);
     }
 
-    final void refuse(RefusedException why) {
-        RefusalStatus.close(this, why);
+    final void refuse(RefusedException refusal) {
+        RefusalStatus.close(this, refusal);
     }
 
-    /** Replies are messages, or streams of bytes that know their length. */
+    /** Returns the size in bytes of a reply, which is either a protobuf message or a byte stream of known length. */
     static int size(Object message) {
         if (message instanceof MessageLite reply) {
             return reply.getSerializedSize();
@@ -83,11 +86,11 @@ abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         try {
             return message instanceof KnownLength reply ? reply.available() : 0;
         } catch (IOException e) {
-            throw new UncheckedIOException("a reply that cannot be read", e);
+            throw new UncheckedIOException("failed to determine the size of a reply", e);
         }
     }
 
-    final ServerCall.Listener<Q> listening(ServerCall.Listener<Q> service) {
+    final ServerCall.Listener<Q> wrapListener(ServerCall.Listener<Q> service) {
         return new ServerCall.Listener<>() {
             @Override
             public void onMessage(Q message) {
@@ -100,26 +103,26 @@ abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                     service.onHalfClose();
                 } finally {
                     if (request != null) {
-                        request.taken();
+                        request.onDelivered();
                     }
                 }
             }
 
             @Override
             public void onReady() {
-                ready();
+                onTransportReady();
                 service.onReady();
             }
 
             @Override
             public void onCancel() {
-                ended();
+                onClosed();
                 service.onCancel();
             }
 
             @Override
             public void onComplete() {
-                ended();
+                onClosed();
                 service.onComplete();
             }
         };

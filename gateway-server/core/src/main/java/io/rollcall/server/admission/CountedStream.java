@@ -2,95 +2,107 @@ package io.rollcall.server.admission;
 
 import io.grpc.ServerCall;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 
 /**
- * A call that sends many messages. It is ready only while no message waits, so a service that checks before it sends
- * has one message in flight at a time; waiting messages count. Answers to heartbeats are small, and some may wait: those
- * of one flush leave together.
+ * A streaming call that counts against its namespace's quotas. The stream reports that it is ready only while no
+ * outbound message is queued. A service that checks readiness before sending therefore has at most one message in
+ * flight. Heartbeat streams are an exception: they may queue several small replies, so that the replies can be flushed
+ * together.
  *
  * <pre>
- *   sent, and waits for the client's window or socket ──▶ not ready; what is beyond {@value #SMALL_BYTES} bytes counts
- *   all of it has left ──▶ ready again; nothing counts
+ *   when a message is queued:   the stream is not ready, and a queue of over {@value #SMALL_BYTES} bytes
+ *                               counts against quota-buffered-bytes
+ *   when the queue is drained:  the stream is ready again, and the bytes no longer count
  * </pre>
  *
- * <p>Threads: its service sends from any; the call's event loop reports that it is ready.
+ * <p>The service may send from any thread. Readiness is reported on the call's event loop.
  */
 final class CountedStream<Q, R> extends CountedCall<Q, R> {
-    /** The fixed cost of the call covers as much, so that answers to heartbeats skip the shared counter. */
+    /**
+     * Up to this many queued bytes are exempt from {@code quota-buffered-bytes}, because the fixed memory charge for
+     * each open call already covers them. With this exemption, sending a heartbeat reply does not update the quota
+     * counter, which all threads share.
+     */
     static final int SMALL_BYTES = 1 << 10;
 
-    /** The prefix of gRPC's frame (PROTOCOL-HTTP2: a flag, and the length in four bytes). */
+    /** The size of gRPC's message prefix: a one-byte flag and a four-byte length (see gRPC's PROTOCOL-HTTP2.md). */
     private static final int PREFIX_BYTES = 5;
 
-    private long waiting; // guarded by this, like the next field
-    private long counted;
-    private long kept;
-    private boolean isOver;
+    private long queuedBytes; // this field and reservedBytes are guarded by this object's lock
+    private long reservedBytes;
+    private long retainedBytes;
+    private boolean isClosed;
 
     private CountedStream(
-            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings present, int readyBelowBytes) {
-        super(call, headerBytes, calls, present);
-        call.setOnReadyThreshold(readyBelowBytes); // gRPC's default of 32 KiB would allow that much for each stream
+            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits, int readyBelowBytes) {
+        super(call, headerBytes, calls, limits);
+        call.setOnReadyThreshold(readyBelowBytes); // by default, gRPC would let each stream queue 32 KiB
     }
 
-    /** A stream that is ready while nothing waits. */
-    static <Q, R> CountedStream<Q, R> of(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings present) {
-        return new CountedStream<>(call, headerBytes, calls, present, 1);
+    /** Wraps a streaming call so that {@code isReady()} is true only while no outgoing message is queued. */
+    static <Q, R> CountedStream<Q, R> of(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits) {
+        return new CountedStream<>(call, headerBytes, calls, limits, 1);
     }
 
-    /** A stream of answers to heartbeats, which is ready while less than {@value #SMALL_BYTES} bytes wait. */
+    /**
+     * Wraps a heartbeat stream so that {@code isReady()} is true while fewer than {@value #SMALL_BYTES} bytes of
+     * replies are queued.
+     */
     static <Q, R> CountedStream<Q, R> ofHeartbeats(
-            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings present) {
-        return new CountedStream<>(call, headerBytes, calls, present, SMALL_BYTES);
+            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits) {
+        return new CountedStream<>(call, headerBytes, calls, limits, SMALL_BYTES);
     }
 
     @Override
     public synchronized void sendMessage(R message) {
-        ready();
-        long all = waiting + PREFIX_BYTES + size(message);
-        if (all > SMALL_BYTES && !isOver) {
+        onTransportReady();
+        long total = queuedBytes + PREFIX_BYTES + size(message);
+        if (total > SMALL_BYTES && !isClosed) {
             try {
-                calls.reply(all - counted, present);
+                calls.reserveReply(total - reservedBytes, quotas);
             } catch (RefusedException e) {
                 refuse(e);
                 return;
             }
-            counted = all;
+            reservedBytes = total;
         }
-        waiting = all;
+        queuedBytes = total;
         super.sendMessage(message);
     }
 
-    /** Counts what the service keeps for the stream: see {@link CallMemory}. */
-    synchronized void keep(long bytes) {
-        if (!isOver) {
-            calls.keep(bytes - kept, present);
-            kept = bytes;
+    /** Sets how much memory, in bytes, the service holds for this stream. See {@link CallMemory}. */
+    synchronized void setRetainedBytes(long bytes) {
+        if (!isClosed) {
+            calls.addRetainedBytes(bytes - retainedBytes, quotas);
+            retainedBytes = bytes;
         }
     }
 
-    /** Messages sent meanwhile still count: the stream is then not ready. */
+    /**
+     * Releases the buffer quota that the queued messages held, if the stream is still ready. Readiness is checked again
+     * because another message may have been queued after gRPC scheduled this callback.
+     */
     @Override
-    synchronized void ready() {
-        if (waiting > 0 && isReady()) {
+    synchronized void onTransportReady() {
+        if (queuedBytes > 0 && isReady()) {
             release();
         }
     }
 
     @Override
     synchronized void releaseReplies() {
-        isOver = true;
+        isClosed = true;
         release();
-        calls.keep(-kept, present);
-        kept = 0;
+        calls.addRetainedBytes(-retainedBytes, quotas);
+        retainedBytes = 0;
     }
 
     private void release() {
-        if (counted > 0) {
-            calls.release(counted);
+        if (reservedBytes > 0) {
+            calls.release(reservedBytes);
         }
-        waiting = 0;
-        counted = 0;
+        queuedBytes = 0;
+        reservedBytes = 0;
     }
 }

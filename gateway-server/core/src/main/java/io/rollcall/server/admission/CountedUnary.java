@@ -2,29 +2,33 @@ package io.rollcall.server.admission;
 
 import io.grpc.ServerCall;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one reply, which counts until the call is over: gRPC does not report when it has been sent. The reply to
- * a heartbeat is small and covered by the fixed cost of the call.
+ * A unary call that counts against its namespace's quotas. The reply counts against {@code quota-buffered-bytes} until
+ * the call completes, because gRPC does not report when the reply has been sent. Heartbeat replies are exempt, because
+ * the fixed memory charge for each open call already covers them.
  */
 final class CountedUnary<Q, R> extends CountedCall<Q, R> {
     @SuppressWarnings("rawtypes")
     private static final AtomicLongFieldUpdater<CountedUnary> UNREAD =
             AtomicLongFieldUpdater.newUpdater(CountedUnary.class, "unread");
 
-    private static final long ENDED = -1;
+    private static final long CLOSED = -1;
 
     private final @Nullable ReadCost cost;
 
-    @SuppressWarnings("UnusedVariable") // used by its updater alone; saves an object for each heartbeat
+    @SuppressWarnings("UnusedVariable") // accessed through a field updater, to avoid an AtomicLong per call
     private volatile long unread;
 
-    /** @param cost null: for a heartbeat */
-    CountedUnary(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings present, @Nullable ReadCost cost) {
-        super(call, headerBytes, calls, present);
+    /**
+     * @param cost used to count the reply's size against the read rate limit; null for heartbeats, which are not rate
+     *     limited
+     */
+    CountedUnary(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits, @Nullable ReadCost cost) {
+        super(call, headerBytes, calls, limits);
         this.cost = cost;
     }
 
@@ -32,30 +36,31 @@ final class CountedUnary<Q, R> extends CountedCall<Q, R> {
     public void sendMessage(R message) {
         if (cost != null) {
             int bytes = size(message);
-            cost.sent(bytes);
+            cost.chargeBytes(bytes);
             try {
-                calls.reply(bytes, present);
+                calls.reserveReply(bytes, quotas);
             } catch (RefusedException e) {
                 refuse(e);
                 return;
             }
             if (!UNREAD.compareAndSet(this, 0, bytes)) {
-                calls.release(bytes); // the client has disconnected
+                calls.release(bytes); // the call has already closed, so nothing else would release these bytes
             }
         }
         super.sendMessage(message);
     }
 
     @Override
-    void ready() {
-        // Does not apply to a single reply.
+    void onTransportReady() {
+        // A unary call's reply counts against the buffer quota until the call closes, so there is nothing to release
+        // here.
     }
 
     @Override
     void releaseReplies() {
-        long was = UNREAD.getAndSet(this, ENDED);
-        if (was > 0) {
-            calls.release(was);
+        long reserved = UNREAD.getAndSet(this, CLOSED);
+        if (reserved > 0) {
+            calls.release(reserved);
         }
     }
 }

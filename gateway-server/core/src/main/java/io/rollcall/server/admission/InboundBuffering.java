@@ -5,65 +5,79 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the buffered bytes of incomplete requests, which a caller may leave incomplete for as long as it likes, in
- * each of its open calls. A tracer, because interceptors see a message only once it is complete.
+ * Counts the buffered bytes of incomplete requests against the namespace's {@code quota-buffered-bytes}, because a
+ * caller can leave a request incomplete indefinitely on each of its open calls. This class uses a stream tracer because
+ * interceptors see only complete messages.
  *
- * <pre>
- *   bytes of a message arrive ──▶ above {@value #SMALL_BYTES} they count ──▶ above the namespace's limit: refused
- *   complete, one of a stream ──▶ the service has it; it no longer counts
- *   complete, the only one ──▶ gRPC keeps it until the caller half-closes; until then its size in memory counts
- *   the call is over ──▶ nothing counts any more
- * </pre>
+ * <ul>
+ *   <li>A partly received message counts once it is larger than {@value #SMALL_BYTES} bytes. If the quota is exceeded,
+ *       the call is refused.
+ *   <li>On a client stream, a complete message is delivered to the service and no longer counts.
+ *   <li>On a call with a single request, gRPC holds the complete request until the client half-closes. Until then, the
+ *       request counts with its estimated size in memory.
+ *   <li>When the call closes, all of its bytes are released.
+ * </ul>
  *
- * <p>Threads: the call's event loop.
+ * <p>All callbacks run on the call's event loop.
  */
 public final class InboundBuffering extends ServerStreamTracer.Factory {
-    /** Most requests are smaller: they arrive complete at once, so they skip the counter that all event loops share. */
+    /**
+     * The largest partially received request, in bytes, that does not count against the buffer quota. This exemption
+     * lets most requests avoid updating the quota counter, which all event loops share.
+     */
     static final int SMALL_BYTES = 1024;
 
-    /** A whole request of this size is within the fixed cost of its call; heartbeats are smaller. */
-    static final int SMALL_WHOLE_BYTES = 40;
+    /**
+     * Complete requests of up to this many bytes, such as heartbeats, are exempt from the buffer quota. The fixed
+     * memory charge for each open call already covers them.
+     */
+    static final int SMALL_COMPLETE_BYTES = 40;
 
-    /** How much larger a message is in memory than on the wire in the worst case, a list of one-letter strings. */
-    static final int IN_MEMORY = 24;
+    /**
+     * The maximum ratio of a parsed message's size in memory to its size on the wire. The worst case is a list of
+     * one-letter strings.
+     */
+    static final int MEMORY_EXPANSION_FACTOR = 24;
 
-    private static final Context.Key<Request> KEY = Context.key("rollcall-inbound-buffering");
+    private static final Context.Key<RequestTracer> KEY = Context.key("rollcall-inbound-buffering");
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        return new Request();
+        return new RequestTracer();
     }
 
-    /** The request of the call that this thread is serving; null: it is not counted. */
-    static @Nullable Request current() {
+    /** Returns the request tracer of the call that this thread is serving, or null if the call is not traced. */
+    static @Nullable RequestTracer current() {
         return KEY.get();
     }
 
-    /** The incomplete message of one call. */
-    static final class Request extends ServerStreamTracer {
-        private long come;
-        private long counted;
+    /** Tracks the buffered request bytes of one call. */
+    static final class RequestTracer extends ServerStreamTracer {
+        private long receivedBytes;
+        private long reservedBytes;
         private @Nullable OpenCalls calls;
-        private @Nullable Settings present;
+        private @Nullable Settings limits;
         private @Nullable Consumer<RefusedException> refuse;
-        private boolean isOnlyOne;
-        private boolean isTaken;
+        private boolean isSingleRequest;
+        private boolean isDelivered;
 
         /**
-         * Starts counting; no part of a message has been read before.
+         * Starts counting this call's request bytes against the quota. Must be called before any part of a message has
+         * been read.
          *
-         * @param onlyOne the call has one request, which gRPC keeps until the caller has said that it sends no more
+         * @param singleRequest whether the call has a single request, which gRPC holds until the client half-closes
          */
-        void countFor(OpenCalls namespace, Settings quotas, boolean onlyOne, Consumer<RefusedException> refusing) {
-            calls = namespace;
-            present = quotas;
-            isOnlyOne = onlyOne;
-            refuse = refusing;
+        void startCounting(
+                OpenCalls openCalls, Settings quotas, boolean singleRequest, Consumer<RefusedException> onRefusal) {
+            calls = openCalls;
+            limits = quotas;
+            isSingleRequest = singleRequest;
+            refuse = onRefusal;
         }
 
         @Override
@@ -73,53 +87,56 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
 
         @Override
         public void inboundWireSize(long bytes) {
-            come += bytes;
-            if (come > SMALL_BYTES) {
-                count(come);
+            receivedBytes += bytes;
+            if (receivedBytes > SMALL_BYTES) {
+                reserve(receivedBytes);
             }
         }
 
         @Override
         public void inboundMessageRead(int number, long wireBytes, long bytes) {
-            long whole = Math.max(wireBytes, bytes);
-            if (isOnlyOne && !isTaken && whole > SMALL_WHOLE_BYTES) {
-                count(whole * IN_MEMORY);
+            long size = Math.max(wireBytes, bytes);
+            if (isSingleRequest && !isDelivered && size > SMALL_COMPLETE_BYTES) {
+                reserve(size * MEMORY_EXPANSION_FACTOR);
             } else {
-                forget();
+                release();
             }
         }
 
-        /** The service has the request. */
-        void taken() {
-            isTaken = true;
-            forget();
+        /** Records that the request has been delivered to the service. */
+        void onDelivered() {
+            isDelivered = true;
+            release();
         }
 
         @Override
         public void streamClosed(Status status) {
-            forget();
+            release();
         }
 
-        private void count(long bytes) {
-            if (calls == null || present == null || refuse == null) {
+        private void reserve(long bytes) {
+            if (calls == null || limits == null || refuse == null) {
                 return;
             }
-            calls.release(counted);
-            counted = 0; // then counted again as a whole, since a large one has room while it is the only one
+            // Release this request's previous reservation before reserving its new total. The order matters for a
+            // request that is larger than the quota, which is accepted only if nothing else is buffered. A leftover
+            // reservation would count as other buffered data and cause the request to be refused.
+            calls.release(reservedBytes);
+            reservedBytes = 0;
             try {
-                calls.buffer(bytes, present);
-                counted = bytes;
+                calls.reserveRequest(bytes, limits);
+                reservedBytes = bytes;
             } catch (RefusedException e) {
                 refuse.accept(e);
             }
         }
 
-        private void forget() {
-            if (calls != null && counted > 0) {
-                calls.release(counted);
+        private void release() {
+            if (calls != null && reservedBytes > 0) {
+                calls.release(reservedBytes);
             }
-            come = 0;
-            counted = 0;
+            receivedBytes = 0;
+            reservedBytes = 0;
         }
     }
 }

@@ -8,32 +8,34 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Maps each method to how it counts against the quotas: as a change, a read or a heartbeat, by its {@code traffic}
- * option in the proto, under both service names. Methods of other services (health, reflection) are reads. Immutable.
+ * Classifies each gRPC method as a write, a read or a heartbeat for the purpose of quotas, based on the method's
+ * {@code traffic} option in the proto file. The classification also applies under the legacy service name, which has no
+ * package prefix. Methods of other services (health, reflection) count as reads. Immutable.
  *
- * <p>Reads generated descriptors, although it is not a service, interceptor or messages class: they hold the option.
+ * <p>By convention, only services, interceptors and message converters depend on generated protobuf code. This class is
+ * an exception, because it has to read the {@code traffic} option from the generated descriptors.
  */
 public final class MethodTraffic {
     private static final String SERVICE = "GatewayService";
 
     private final Map<String, Traffic> byName = new HashMap<>();
 
-    /** @throws IllegalStateException if a method of the gateway does not declare the option */
+    /** @throws IllegalStateException if a GatewayService method does not declare the {@code traffic} option */
     public MethodTraffic() {
         ServiceDescriptor service = GatewayProto.getDescriptor().findServiceByName(SERVICE);
         for (MethodDescriptor method : service.getMethods()) {
             Traffic traffic = method.getOptions().getExtension(GatewayProto.traffic);
             if (traffic == Traffic.TRAFFIC_UNSPECIFIED) {
                 throw new IllegalStateException(
-                        method.getFullName() + " does not say how it is limited: declare option (traffic)");
+                        method.getFullName() + " has no 'traffic' option; declare the option in the proto file");
             }
             byName.put(service.getFullName() + "/" + method.getName(), traffic);
             byName.put(SERVICE + "/" + method.getName(), traffic);
         }
     }
 
-    /** Returns whether it counts as a change. */
-    public boolean isChange(io.grpc.MethodDescriptor<?, ?> method) {
+    /** Returns whether the method counts as a write. */
+    public boolean isWrite(io.grpc.MethodDescriptor<?, ?> method) {
         return of(method) == Traffic.CHANGE;
     }
 

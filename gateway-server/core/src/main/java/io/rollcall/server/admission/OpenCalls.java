@@ -2,78 +2,82 @@ package io.rollcall.server.admission;
 
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the memory that one namespace's open calls hold.
+ * Tracks the number of a namespace's open calls and the memory that they hold.
  *
- * <pre>
- *   open     how many calls, their fixed cost and headers, and     quota-calls, quota-call-memory
- *            what services keep for them ({@link CallMemory})
- *   unread   replies that were sent and not read, requests whose
- *            rest has not come                                     quota-unread
- * </pre>
+ * <ul>
+ *   <li>The counter {@code open} holds two values: the number of calls (limited by {@code quota-calls}) and their total
+ *       memory (limited by {@code quota-call-memory}). A call's memory consists of a fixed amount, its headers, and any
+ *       memory that the service retains for it ({@link CallMemory}).
+ *   <li>The counter {@code buffered} holds the total size of unread replies and incomplete requests (limited by
+ *       {@code quota-buffered-bytes}).
+ * </ul>
  *
- * Thread-safe, without a lock. Number and cost of the calls share one word, so that a call costs two atomic additions.
+ * <p>Thread-safe and lock-free. The number of calls and their memory are packed into one long, so that a single atomic
+ * addition is enough to start or end a call.
  */
 public final class OpenCalls {
     /**
-     * The cost of an open call or stream without its headers, its part of the connection included: 2.6 to 3.3 KB as
-     * measured on a stream of each kind.
+     * The fixed memory cost of an open call or stream, including its share of the connection but excluding its headers.
+     * Measured values range from 2.6 to 3.3 KB, depending on the kind of stream.
      */
     static final int CALL_BYTES = 4 << 10;
 
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
-    /** One call in the upper bits; bytes in the lower ones, up to 512 GiB. */
+    /**
+     * The increment that raises the call count in {@code open} by one. That counter packs two values: its lower 39 bits
+     * hold the memory of all open calls in bytes (up to 512 GiB), and its upper bits hold the call count. Starting a
+     * call adds this increment plus the call's memory.
+     */
     private static final long ONE_CALL = 1L << 39;
 
     private final AtomicLong open = new AtomicLong();
-    private final AtomicLong unread = new AtomicLong();
+    private final AtomicLong buffered = new AtomicLong();
 
     /**
-     * Counts a call until {@link #end}.
+     * Counts a new call against the quotas until {@link #end} is called.
      *
-     * @param headerBytes size of its headers
-     * @throws RefusedException if the namespace has reached its limit of calls, or of their memory
+     * @param headerBytes the size of the call's headers
+     * @throws RefusedException if the namespace has reached its limit of open calls or of call memory
      */
     void begin(int headerBytes, Settings quotas) {
         long cost = cost(headerBytes);
-        long now = open.addAndGet(cost);
-        if (now / ONE_CALL > quotas.get(Setting.QUOTA_CALLS)) {
+        long packed = open.addAndGet(cost);
+        if (packed / ONE_CALL > quotas.get(Setting.QUOTA_CALLS)) {
             open.addAndGet(-cost);
             throw Refusal.TOO_MANY_CALLS
-                    .because("calls: as many as this namespace may have are open (expected: at most "
-                            + quotas.get(Setting.QUOTA_CALLS) + ")")
+                    .because("this namespace has too many open calls (limit: " + quotas.get(Setting.QUOTA_CALLS) + ")")
                     .retryAfter(RETRY_WHEN_FULL);
         }
-        requireMemory(now, cost, quotas);
+        requireMemory(packed, cost, quotas);
     }
 
     /**
-     * Counts memory that an open call keeps beside its fixed cost and headers.
+     * Adjusts the memory that an open call retains in addition to its fixed cost and headers.
      *
-     * @param bytes negative: it is released
-     * @throws RefusedException if there is no room for it
+     * @param bytes the number of bytes to add, or a negative number to release memory
+     * @throws RefusedException if the namespace would exceed its call memory quota
      */
-    void keep(long bytes, Settings quotas) {
-        long now = open.addAndGet(bytes);
+    void addRetainedBytes(long bytes, Settings quotas) {
+        long packed = open.addAndGet(bytes);
         if (bytes > 0) {
-            requireMemory(now, bytes, quotas);
+            requireMemory(packed, bytes, quotas);
         }
     }
 
-    private void requireMemory(long now, long added, Settings quotas) {
-        if (now % ONE_CALL > quotas.get(Setting.QUOTA_CALL_MEMORY)) {
+    private void requireMemory(long packed, long added, Settings quotas) {
+        if (packed % ONE_CALL > quotas.get(Setting.QUOTA_CALL_MEMORY)) {
             open.addAndGet(-added);
             throw Refusal.TOO_MUCH_CALL_MEMORY
-                    .because(
-                            "calls: those of this namespace that are open hold as much memory as they may (expected: at"
-                                    + " most " + quotas.get(Setting.QUOTA_CALL_MEMORY) + " bytes, " + CALL_BYTES
-                                    + " and the headers each)")
+                    .because("this namespace's open calls use too much memory (limit: "
+                            + quotas.get(Setting.QUOTA_CALL_MEMORY) + " bytes; each call uses " + CALL_BYTES
+                            + " bytes plus its headers)")
                     .retryAfter(RETRY_WHEN_FULL);
         }
     }
@@ -83,15 +87,17 @@ public final class OpenCalls {
     }
 
     /**
-     * @param calls that are open
-     * @param heldBytes their fixed cost and headers
-     * @param unreadBytes replies that were not read yet, and incomplete requests
+     * A snapshot of a namespace's resource usage.
+     *
+     * @param calls the number of open calls
+     * @param heldBytes the memory that the calls hold: fixed costs, headers and memory retained by services
+     * @param bufferedBytes the size of unread replies and incomplete requests
      */
-    public record Use(long calls, long heldBytes, long unreadBytes) {}
+    public record Usage(long calls, long heldBytes, long bufferedBytes) {}
 
-    Use use() {
-        long now = open.get();
-        return new Use(now / ONE_CALL, now % ONE_CALL, unread.get());
+    Usage usage() {
+        long packed = open.get();
+        return new Usage(packed / ONE_CALL, packed % ONE_CALL, buffered.get());
     }
 
     private static long cost(int headerBytes) {
@@ -99,44 +105,46 @@ public final class OpenCalls {
     }
 
     /**
-     * Reserves room for a reply until it is {@link #release released}. A large one has room while it is the only one.
+     * Reserves buffer space for a reply. The space stays reserved until {@link #release} is called. A reply that is
+     * larger than the quota is accepted if nothing else is buffered.
      *
-     * @throws RefusedException if too much is unread
+     * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
      */
-    void reply(long bytes, Settings quotas) {
-        if (!hold(bytes, quotas)) {
-            throw Refusal.TOO_MUCH_UNREAD
-                    .because("replies: too much that this namespace's callers have not read yet (expected: at most "
-                            + quotas.get(Setting.QUOTA_UNREAD) + " bytes); read them, or ask for pages")
+    void reserveReply(long bytes, Settings quotas) {
+        if (!tryReserve(bytes, quotas)) {
+            throw Refusal.RESPONSE_BUFFER_FULL
+                    .because("this namespace's clients have too many unread replies (limit: "
+                            + quotas.get(Setting.QUOTA_BUFFERED_BYTES)
+                            + " bytes); read the pending replies, or use pagination")
                     .retryAfter(RETRY_WHEN_FULL);
         }
     }
 
     /**
-     * Reserves room for a part of an incomplete request.
+     * Reserves buffer space for an incomplete request.
      *
-     * @throws RefusedException if too much is incomplete
+     * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
      */
-    void buffer(long bytes, Settings quotas) {
-        if (!hold(bytes, quotas)) {
+    void reserveRequest(long bytes, Settings quotas) {
+        if (!tryReserve(bytes, quotas)) {
             throw Refusal.REQUEST_BUFFER_FULL
-                    .because("requests: too much of this namespace's is incomplete (expected: at most "
-                            + quotas.get(Setting.QUOTA_UNREAD) + " bytes); send each whole")
+                    .because("this namespace's partially received requests use too much memory (limit: "
+                            + quotas.get(Setting.QUOTA_BUFFERED_BYTES) + " bytes); finish sending those requests first")
                     .retryAfter(RETRY_WHEN_FULL);
         }
     }
 
-    private boolean hold(long bytes, Settings quotas) {
-        long all = unread.addAndGet(bytes);
-        boolean fits = all <= quotas.get(Setting.QUOTA_UNREAD) || all <= bytes;
+    private boolean tryReserve(long bytes, Settings quotas) {
+        long total = buffered.addAndGet(bytes);
+        boolean fits = total <= quotas.get(Setting.QUOTA_BUFFERED_BYTES) || total <= bytes;
         if (!fits) {
-            unread.addAndGet(-bytes);
+            buffered.addAndGet(-bytes);
         }
         return fits;
     }
 
-    /** Releases a reply that the client has or will never get, or a request that is complete or will never be. */
+    /** Releases the buffer space of a reply or request that has been delivered or abandoned. */
     void release(long bytes) {
-        unread.addAndGet(-bytes);
+        buffered.addAndGet(-bytes);
     }
 }

@@ -4,75 +4,82 @@ import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts how many of its namespace's reads a call costs: one for each started {@value #NODES_OF_ONE_READ} nodes that
- * were examined or {@value #BYTES_OF_ONE_READ} bytes that were sent, whichever is more. One was charged when the call
- * was admitted; the others are charged as the work is done, and the next reads wait for them. Thread-safe.
+ * Charges the work of one call to its namespace's read rate limit, which is a token bucket. A call costs one token per
+ * {@value #NODES_PER_READ} nodes examined or one token per {@value #BYTES_PER_READ} bytes sent, whichever is more,
+ * rounded up. The first token is taken when the call is admitted. Further tokens are taken as the work is done, and may
+ * cause later reads to be refused. Thread-safe.
  */
 public final class ReadCost {
-    static final int NODES_OF_ONE_READ = 1_000;
+    static final int NODES_PER_READ = 1_000;
 
-    /** A large list is as much work as many small ones, so it counts as many. */
-    static final int BYTES_OF_ONE_READ = 64 << 10;
+    /**
+     * The number of reply bytes that count as one read. A large reply takes as much work as many small replies, so it
+     * is charged as several reads.
+     */
+    static final int BYTES_PER_READ = 64 << 10;
 
-    /** The cost of a call that no rate counts. */
+    /** The instance for calls that are not rate limited. */
     public static final ReadCost FREE = new ReadCost(null);
 
     static final Context.Key<ReadCost> KEY = Context.keyWithDefault("rollcall-read-cost", FREE);
 
-    private final @Nullable NamespaceRates rates;
+    private final @Nullable NamespaceRateLimiter rateLimiter;
     private long nodes;
     private long bytes;
     private long paid = 1;
 
-    /** @param rates those that admitted the call, which may have been replaced since; null: none did */
-    ReadCost(@Nullable NamespaceRates rates) {
-        this.rates = rates;
+    /**
+     * @param rateLimiter the rate limiter that admitted the call, or null if the call is not rate limited. A quota
+     *     change gives the namespace a new limiter, but calls that are already open keep using the old one.
+     */
+    ReadCost(@Nullable NamespaceRateLimiter rateLimiter) {
+        this.rateLimiter = rateLimiter;
     }
 
-    /** The cost of the call that this thread is serving. */
+    /** Returns the {@code ReadCost} of the current gRPC call, or {@link #FREE} if that call is not rate limited. */
     public static ReadCost current() {
         return KEY.get();
     }
 
-    /** Charges for nodes that were examined, whether they matched the request or not. */
-    public void lookedAt(int count) {
+    /** Counts examined nodes against the read rate limit, whether or not those nodes matched the request. */
+    public void chargeNodes(int count) {
         charge(count, 0);
     }
 
     /**
-     * Charges for another request on the same stream.
+     * Charges one read for an additional request that the client sent on the same stream.
      *
-     * @throws io.rollcall.server.failure.RefusedException if the namespace has made too many reads
+     * @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its read rate limit
      */
-    public void anotherRequest() {
-        if (rates != null) {
-            rates.admitRead();
+    public void chargeRequest() {
+        if (rateLimiter != null) {
+            rateLimiter.admitRead();
         }
     }
 
-    /** Charges for bytes that were sent. */
-    public void sent(long count) {
+    /** Charges the read rate limit for reply bytes that were sent. */
+    public void chargeBytes(long count) {
         charge(0, count);
     }
 
     private void charge(long moreNodes, long moreBytes) {
-        if (rates == null) {
+        if (rateLimiter == null) {
             return;
         }
         long due;
         synchronized (this) {
             nodes += moreNodes;
             bytes += moreBytes;
-            long cost = Math.max(started(nodes, NODES_OF_ONE_READ), started(bytes, BYTES_OF_ONE_READ));
+            long cost = Math.max(ceilDiv(nodes, NODES_PER_READ), ceilDiv(bytes, BYTES_PER_READ));
             due = Math.max(0, cost - paid);
             paid += due;
         }
         if (due > 0) {
-            rates.chargeReads(due);
+            rateLimiter.chargeReads(due);
         }
     }
 
-    private static long started(long count, int each) {
-        return (count + each - 1) / each;
+    private static long ceilDiv(long count, int divisor) {
+        return (count + divisor - 1) / divisor;
     }
 }

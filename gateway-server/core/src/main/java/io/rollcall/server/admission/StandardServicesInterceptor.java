@@ -9,44 +9,47 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import java.util.Map;
 
 /**
- * Bounds the requests of gRPC's standard services, health and reflection. Their streams keep the requested names, so
- * names are limited to {@value #LONGEST_NAME} characters, and unknown fields are dropped. Runs right before the
- * service, where requests are messages.
+ * Bounds the size of requests to gRPC's standard health and reflection services. These services keep parts of a
+ * request, such as a service name, in memory while a stream is open. This interceptor therefore limits every string
+ * field to {@value #MAX_NAME_LENGTH} characters and drops unknown fields. It must be the last interceptor before the
+ * service, because it needs parsed requests.
  *
  * <p>Thread-safe.
  */
 public final class StandardServicesInterceptor implements ServerInterceptor {
-    static final int LONGEST_NAME = 200;
+    static final int MAX_NAME_LENGTH = 200;
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
-            @SuppressWarnings("unchecked") // the same message, or one of its own builder
+            @SuppressWarnings("unchecked") // sanitizing preserves the message type
             public void onMessage(Q message) {
-                super.onMessage((Q) onlyWhatIsNeeded((Message) message));
+                super.onMessage((Q) sanitize((Message) message));
             }
         };
     }
 
-    /** @throws io.rollcall.server.failure.RefusedException if a name is too long */
-    private static Message onlyWhatIsNeeded(Message message) {
-        Message.Builder known = message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+    /**
+     * @throws io.rollcall.server.error.RefusedException if a string field exceeds {@value #MAX_NAME_LENGTH} characters
+     */
+    private static Message sanitize(Message message) {
+        Message.Builder sanitized = message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
             FieldDescriptor field = entry.getKey();
-            if (entry.getValue() instanceof String name && name.length() > LONGEST_NAME) {
+            if (entry.getValue() instanceof String name && name.length() > MAX_NAME_LENGTH) {
                 throw Refusal.BAD_FIELD.because(field.getName() + ": " + name.length()
-                        + " characters (expected: at most " + LONGEST_NAME + ")");
+                        + " characters (expected: at most " + MAX_NAME_LENGTH + ")");
             }
             if (field.getJavaType() == JavaType.MESSAGE && !field.isRepeated()) {
-                known.setField(field, onlyWhatIsNeeded((Message) entry.getValue()));
+                sanitized.setField(field, sanitize((Message) entry.getValue()));
             }
         }
-        return known.build();
+        return sanitized.build();
     }
 }

@@ -1,4 +1,7 @@
-/** Limits of rates, open calls and unread replies for each namespace, so that it barely affects the others. */
+/**
+ * Admission control: limits each namespace's request rates, open calls and unread replies, so that one namespace has
+ * little effect on the others.
+ */
 @NullMarked
 package io.rollcall.server.admission;
 

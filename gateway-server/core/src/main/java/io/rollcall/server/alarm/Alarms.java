@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current alarms. Each is logged when it is raised, changed and cleared. Thread-safe; listeners must return at
- * once.
+ * The set of active alarms. Logs each alarm when it is raised, updated or cleared. Thread-safe. The {@code onChange}
+ * listener that is passed to the constructor must not block.
  */
 public final class Alarms {
     private static final Logger log = LoggerFactory.getLogger(Alarms.class);
@@ -22,8 +22,8 @@ public final class Alarms {
     private final Consumer<Optional<NamespaceName>> onChange;
 
     /**
-     * @param onChange called with the namespace whose alarms changed, on the changing thread; empty: the gateway as a
-     *     whole
+     * @param onChange a listener that is called on the thread that raised or cleared an alarm. Its argument is the
+     *     alarm's namespace, or empty for a gateway-wide alarm.
      */
     public Alarms(Clock clock, Consumer<Optional<NamespaceName>> onChange) {
         this.clock = clock;
@@ -31,18 +31,19 @@ public final class Alarms {
     }
 
     /**
-     * Raises an alarm, or updates the texts of one that is raised, which keeps its start.
+     * Raises an alarm. If the alarm is already active, updates its text and keeps its start time.
      *
-     * @return false if it was raised with the same texts already
+     * @return false if the alarm was already active with the same text
      */
-    public synchronized boolean raise(Alarm.Subject subject, String what, String consequence, String remedy) {
+    public synchronized boolean raise(Alarm.Subject subject, String problem, String consequence, String remedy) {
         Alarm before = current.get(subject);
-        Alarm now = new Alarm(subject, what, consequence, remedy, before == null ? clock.instant() : before.since());
-        if (now.equals(before)) {
+        Alarm updated =
+                new Alarm(subject, problem, consequence, remedy, before == null ? clock.instant() : before.since());
+        if (updated.equals(before)) {
             return false;
         }
-        current.put(subject, now);
-        log.warn("{}: {}; {}: {}", name(subject), what, consequence, remedy);
+        current.put(subject, updated);
+        log.warn("{}: {}; {}. Action needed: {}", name(subject), problem, consequence, remedy);
         onChange.accept(subject.namespace());
         return true;
     }
@@ -50,26 +51,26 @@ public final class Alarms {
     /**
      * Clears an alarm.
      *
-     * @return false if there was none
+     * @return false if the alarm was not active
      */
     public synchronized boolean clear(Alarm.Subject subject) {
-        Alarm over = current.remove(subject);
-        if (over == null) {
+        Alarm cleared = current.remove(subject);
+        if (cleared == null) {
             return false;
         }
-        log.info("{}: all is well again (before: {})", name(subject), over.what());
+        log.info("{}: alarm cleared (was: {})", name(subject), cleared.problem());
         onChange.accept(subject.namespace());
         return true;
     }
 
-    /** The alarms of a namespace, or, if empty, of the gateway as a whole. */
-    public List<Alarm> about(Optional<NamespaceName> namespace) {
+    /** Returns the alarms of a namespace, or the gateway-wide alarms if {@code namespace} is empty. */
+    public List<Alarm> forNamespace(Optional<NamespaceName> namespace) {
         return current.values().stream()
                 .filter(alarm -> alarm.subject().namespace().equals(namespace))
                 .toList();
     }
 
-    /** All alarms, in no order. */
+    /** Returns all active alarms in no particular order. */
     public List<Alarm> all() {
         return List.copyOf(current.values());
     }
@@ -78,12 +79,12 @@ public final class Alarms {
         return subject.namespace().map(NamespaceName::value).orElse("gateway");
     }
 
-    /** Raises an alarm of the gateway as a whole while a condition holds, and clears it otherwise. */
-    public void raiseIf(boolean isSo, Alarm.Matter matter, String what, String consequence, String remedy) {
-        if (isSo) {
-            raise(Alarm.Subject.of(matter), what, consequence, remedy);
+    /** Raises a gateway-wide alarm if the condition is true, and clears it otherwise. */
+    public void raiseIf(boolean condition, Alarm.AlarmType type, String problem, String consequence, String remedy) {
+        if (condition) {
+            raise(Alarm.Subject.of(type), problem, consequence, remedy);
         } else {
-            clear(Alarm.Subject.of(matter));
+            clear(Alarm.Subject.of(type));
         }
     }
 }

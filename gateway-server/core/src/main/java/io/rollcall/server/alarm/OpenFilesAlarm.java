@@ -4,68 +4,78 @@ import io.rollcall.server.config.OpenFiles;
 import java.util.function.LongSupplier;
 
 /**
- * Raises one alarm for too many open files, however many parts of the gateway run into it. Clears it once several
- * checks in a row found room. {@link #raiseIfRanOut} is thread-safe; one thread calls {@link #look}.
+ * Raises a single alarm when file descriptors are exhausted, however many components are affected. Clears the alarm
+ * after several consecutive checks find enough free descriptors. {@link #raiseIfExhausted} is thread-safe;
+ * {@link #check} must be called by a single thread.
  */
 public final class OpenFilesAlarm {
-    private static final Alarm.Subject SUBJECT = Alarm.Subject.of(Alarm.Matter.OPEN_FILES);
+    private static final Alarm.Subject SUBJECT = Alarm.Subject.of(Alarm.AlarmType.OPEN_FILES);
 
-    /** With fewer free, the next connections would raise it again. */
-    static final int ROOM = 16;
+    /**
+     * The number of file descriptors that must be free before the alarm is cleared. Without this margin, the next few
+     * connections would raise the alarm again.
+     */
+    static final int MIN_FREE_DESCRIPTORS = 16;
 
-    static final int LOOKS = 3;
+    static final int CHECKS_TO_CLEAR = 3;
 
     private final Alarms alarms;
     private final LongSupplier open;
-    private final long most;
-    private int looksWithRoom;
+    private final long limit;
+    private int healthyChecks;
 
     /**
-     * @param open counts the files that are open now
-     * @param most the process's limit
+     * @param open returns the number of open file descriptors
+     * @param limit the file descriptor limit of the process
      */
-    public OpenFilesAlarm(Alarms alarms, LongSupplier open, long most) {
+    public OpenFilesAlarm(Alarms alarms, LongSupplier open, long limit) {
         this.alarms = alarms;
         this.open = open;
-        this.most = most;
+        this.limit = limit;
     }
 
-    /** @return whether too many open files caused what was thrown */
-    public static boolean raiseIfRanOut(Alarms alarms, Throwable thrown) {
-        boolean ranOut = OpenFiles.ranOut(thrown);
-        if (ranOut) {
+    /** Raises the alarm and returns true if {@code thrown} was caused by exhausted file descriptors. */
+    public static boolean raiseIfExhausted(Alarms alarms, Throwable thrown) {
+        boolean isExhausted = OpenFiles.causedByExhaustion(thrown);
+        if (isExhausted) {
             raise(alarms);
         }
-        return ranOut;
+        return isExhausted;
     }
 
     static void raise(Alarms alarms) {
         var unused = alarms.raise(
                 SUBJECT,
-                OpenFiles.RAN_OUT,
-                "new connections of nodes and browsers wait, and so do changed files; what is open goes on",
+                OpenFiles.EXHAUSTED_MESSAGE,
+                "new connections and file reloads are delayed, but existing connections keep working",
                 OpenFiles.REMEDY);
     }
 
     /**
-     * Does the same for a message that is about to be logged, but looks at its text alone: it may have another cause.
+     * Raises the alarm and returns true if {@code thrown} or one of its causes has a "Too many open files" message.
+     * Unlike {@link #raiseIfExhausted}, this method does not test whether descriptors are exhausted now. Use it for
+     * arbitrary logged exceptions: an exception that is logged during a descriptor shortage may have an unrelated
+     * cause.
      */
-    public static boolean raiseIfSaid(Alarms alarms, Throwable thrown) {
-        boolean isSaid = OpenFiles.isSaidBy(thrown);
-        if (isSaid) {
+    public static boolean raiseIfReportedBy(Alarms alarms, Throwable thrown) {
+        boolean isReported = OpenFiles.isReportedBy(thrown);
+        if (isReported) {
             raise(alarms);
         }
-        return isSaid;
+        return isReported;
     }
 
-    /** Checks whether there is room again. Call it about once a second. */
-    public void look() {
+    /**
+     * Clears the alarm once several consecutive checks have found enough free file descriptors. Call this method about
+     * once a second.
+     */
+    public void check() {
         if (alarms.all().stream().noneMatch(alarm -> alarm.subject().equals(SUBJECT))) {
-            looksWithRoom = 0;
+            healthyChecks = 0;
             return;
         }
-        looksWithRoom = open.getAsLong() <= most - ROOM ? looksWithRoom + 1 : 0;
-        if (looksWithRoom >= LOOKS) {
+        healthyChecks = open.getAsLong() <= limit - MIN_FREE_DESCRIPTORS ? healthyChecks + 1 : 0;
+        if (healthyChecks >= CHECKS_TO_CLEAR) {
             alarms.clear(SUBJECT);
         }
     }

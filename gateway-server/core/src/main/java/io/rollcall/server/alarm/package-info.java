@@ -1,6 +1,7 @@
 /**
- * Lasting problems that an operator of the gateway must know about, such as bad files, an expired certificate, too many
- * open files or two machines with one identity. Shown in the log, the console and metrics.
+ * Alarms, which report persistent problems that need an operator's attention, such as invalid files, an expired
+ * certificate, too many open files or two machines with the same identity. Alarms appear in the log, the console and
+ * the metrics.
  */
 @NullMarked
 package io.rollcall.server.alarm;

@@ -2,13 +2,13 @@ package io.rollcall.server.audit;
 
 import io.grpc.Attributes;
 import io.rollcall.server.audit.AuditEvent.Kind;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusalListener;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.HandshakeFailure;
 import io.rollcall.server.identity.IdentityListener;
-import io.rollcall.server.identity.ShownCertificate;
+import io.rollcall.server.identity.PresentedCertificate;
 import io.rollcall.server.identity.grpc.ConnectionIdentifier;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Clock;
@@ -20,22 +20,26 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Writes audit lines for accepted and refused access: each connection, each token when it is first accepted on one,
- * each refusal. Accepted calls leave no line. Runs on event loops, so it never waits: it counts and queues.
+ * Audits accepted and refused access: every new connection, the first use of a token on a connection, and every
+ * refusal. Accepted calls are not logged. This class runs on event loops, so it only counts and queues events and never
+ * blocks.
  */
 final class AccessAudit implements IdentityListener, RefusalListener {
-    private static final AuditRateLimiter.Budget REFUSALS = new AuditRateLimiter.Budget(10, 10);
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
-    /** All nodes of a large namespace may reconnect at once; anything beyond that is a flood. */
-    private static final AuditRateLimiter.Budget ENTRIES = new AuditRateLimiter.Budget(10_000, 20);
+    /**
+     * Limits how many connection and token events are logged individually. The burst size is large because all nodes of
+     * a large namespace may reconnect at the same time.
+     */
+    private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
-    /** Refusals of callers that have shown no valid token. */
+    /** The refusals that occur before the caller has presented a valid token. Their log lines omit the token ID. */
     private static final Set<Refusal> BEFORE_TOKEN = EnumSet.of(
             Refusal.CERTIFICATE_REQUIRED,
             Refusal.TOKEN_MISSING,
             Refusal.TOKEN_MALFORMED,
             Refusal.TOKEN_EXPIRED,
-            Refusal.TOKEN_FOREIGN,
+            Refusal.TOKEN_INVALID,
             Refusal.TOKEN_UNBOUND,
             Refusal.KEYS_UNAVAILABLE,
             Refusal.METHOD_UNKNOWN);
@@ -58,13 +62,13 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         }
     }
 
-    /** How often calls were refused for this reason since the start. */
+    /** Returns the number of calls refused for this reason since startup. */
     long count(Refusal refusal) {
         LongAdder count = refusals.get(refusal);
         return count == null ? 0 : count.sum();
     }
 
-    /** How many handshakes failed for this reason since the start. */
+    /** Returns the number of handshakes that failed for this reason since startup. */
     long count(HandshakeFailure.Reason reason) {
         LongAdder count = handshakes.get(reason);
         return count == null ? 0 : count.sum();
@@ -72,56 +76,56 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     @Override
     public void connected(CallIdentity identity) {
-        entered(Kind.CONNECTION, identity);
+        logAccepted(Kind.CONNECTION, identity);
     }
 
     @Override
     public void tokenAccepted(CallIdentity identity) {
-        entered(Kind.TOKEN, identity);
+        logAccepted(Kind.TOKEN, identity);
     }
 
-    private void entered(Kind kind, CallIdentity identity) {
-        if (limiter.admits(kind, identity.namespace(), "ACCEPTED", ENTRIES)) {
-            trail.note(
+    private void logAccepted(Kind kind, CallIdentity identity) {
+        if (limiter.tryAcquire(kind, identity.namespace(), "ACCEPTED", CONNECTION_BUDGET)) {
+            trail.enqueue(
                     CallIdentityFields.add(AuditEvent.of(clock.instant(), kind).in(identity.namespace()), identity)
                             .accepted());
         }
     }
 
     @Override
-    public void cutOff(CallIdentity identity, RefusedException why) {
-        String reason = why.refusal().name();
-        if (limiter.admits(Kind.CUT_OFF, identity.namespace(), reason, ENTRIES)) {
-            trail.note(CallIdentityFields.add(
-                            AuditEvent.of(clock.instant(), Kind.CUT_OFF).in(identity.namespace()), identity)
+    public void disconnected(CallIdentity identity, RefusedException cause) {
+        String reason = cause.refusal().name();
+        if (limiter.tryAcquire(Kind.DISCONNECTED, identity.namespace(), reason, CONNECTION_BUDGET)) {
+            trail.enqueue(CallIdentityFields.add(
+                            AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace()), identity)
                     .refused(reason)
-                    .with("message", String.valueOf(why.getMessage())));
+                    .with("message", String.valueOf(cause.getMessage())));
         }
     }
 
     @Override
     public void keysFetched(NamespaceName namespace) {
-        trail.note(AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
+        trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
                 .in(namespace)
-                .with("what", "token_keys")
+                .with("type", "token_keys")
                 .accepted());
     }
 
     @Override
-    public void keysPassedOver(NamespaceName namespace, int used, int passedOver, List<String> why) {
-        trail.note(AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
+    public void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons) {
+        trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
                 .in(namespace)
-                .with("what", "key_set")
+                .with("type", "key_set")
                 .accepted()
                 .with("used", used)
-                .with("passed_over", passedOver)
-                .with("why", why.stream().map(AuditEvent::cut).toList()));
+                .with("ignored", ignored)
+                .with("reasons", reasons.stream().map(AuditEvent::truncate).toList()));
     }
 
     @Override
-    public void crowdedOut(String address) {
-        if (limiter.admits(Kind.CONNECTION, null, Refusal.TOO_MANY_CONNECTIONS.name(), REFUSALS)) {
-            trail.note(AuditEvent.of(clock.instant(), Kind.CONNECTION)
+    public void connectionLimitReached(String address) {
+        if (limiter.tryAcquire(Kind.CONNECTION, null, Refusal.TOO_MANY_CONNECTIONS.name(), REFUSAL_BUDGET)) {
+            trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONNECTION)
                     .with("from", address)
                     .refused(Refusal.TOO_MANY_CONNECTIONS.name())
                     .with("message", "the gateway has reached its limit of open connections"));
@@ -129,9 +133,12 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     }
 
     /**
-     * The line belongs to no namespace, because the certificate's claim is unproven; a rate for each claimed namespace
-     * keeps strangers from hiding a tenant's refusals. Only failures of certificates have a line: the others are not
-     * decisions of the gateway, and scanners cause many.
+     * Counts a failed TLS handshake, and logs the failure if it was caused by the client certificate. Other handshake
+     * failures are not logged, because they are not security decisions and often come from port scanners.
+     *
+     * <p>The logged event has no namespace field, because the namespace named in a refused certificate cannot be
+     * trusted. However, logging is rate-limited separately for each named namespace. A flood of unrelated certificates
+     * therefore cannot suppress the events about a tenant's own certificates.
      */
     @Override
     public void handshakeFailed(HandshakeFailure failure) {
@@ -139,38 +146,38 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         if (count != null) {
             count.increment();
         }
-        ShownCertificate shown = failure.certificate();
-        NamespaceName claimed = shown == null ? null : shown.claimedNamespace();
-        if (failure.reason().isOfCertificate()
-                && limiter.admits(Kind.CERTIFICATE_REFUSED, claimed, "CERTIFICATE_REFUSED", REFUSALS)) {
+        PresentedCertificate presented = failure.certificate();
+        NamespaceName claimed = presented == null ? null : presented.claimedNamespace();
+        if (failure.reason().isCertificateFailure()
+                && limiter.tryAcquire(Kind.CERTIFICATE_REFUSED, claimed, "CERTIFICATE_REFUSED", REFUSAL_BUDGET)) {
             AuditEvent event =
                     AuditEvent.of(clock.instant(), Kind.CERTIFICATE_REFUSED).with("from", failure.address());
-            if (shown != null) {
-                event.with("claimed", shown.claimed())
-                        .with("serial", shown.serial())
-                        .with("subject", shown.subject())
-                        .with("issuer", shown.issuer());
+            if (presented != null) {
+                event.with("claimed", presented.claimedId())
+                        .with("serial", presented.serial())
+                        .with("subject", presented.subject())
+                        .with("issuer", presented.issuer());
             }
-            trail.note(event.refused(failure.reason().name()).with("message", failure.detail()));
+            trail.enqueue(event.refused(failure.reason().name()).with("message", failure.detail()));
         }
     }
 
     @Override
-    public void refused(Attributes connection, String method, RefusedException refusal) {
+    public void onRefused(Attributes connection, String method, RefusedException refusal) {
         refused(ConnectionIdentifier.identityOf(connection), method, refusal);
     }
 
-    /** Records the refusal of a request by any protocol. */
-    void refused(CallIdentity known, String method, RefusedException refusal) {
+    /** Counts and logs a refused request, which may be a gRPC call or a request in another protocol. */
+    void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
         LongAdder count = refusals.get(reason);
         if (count != null) {
             count.increment();
         }
-        if (limiter.admits(Kind.REFUSAL, known.namespace(), reason.name(), REFUSALS)) {
-            CallIdentity identity = BEFORE_TOKEN.contains(reason) ? known.withoutToken() : known;
-            trail.note(CallIdentityFields.add(
-                            AuditEvent.of(clock.instant(), Kind.REFUSAL).in(known.namespace()), identity)
+        if (limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET)) {
+            CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
+            trail.enqueue(CallIdentityFields.add(
+                            AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace()), identity)
                     .with("method", method)
                     .refused(reason.name())
                     .with("message", String.valueOf(refusal.getMessage())));

@@ -1,26 +1,26 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.adminui.ConsoleAudit;
-import io.rollcall.adminui.ConsoleReports.CheckedLines;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
+import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusalListener;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.HandshakeFailure;
 import io.rollcall.server.identity.IdentityListener;
-import io.rollcall.server.mesh.NackListener;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.reload.ReloadListener;
-import io.rollcall.server.watchdog.CheckIn;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
+import io.rollcall.server.xds.NackListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -33,51 +33,52 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The audit log: one line for each change and each security decision, each chained to the line before by its hash.
- * Other features declare the interfaces that they report through; this implements them.
+ * The audit log, which has one line for each change and each security decision. Every line contains the hash of the
+ * previous line. Other packages declare listener interfaces for their events, and this class provides the
+ * implementations.
  *
  * <pre>
- *   registry ──AuditSink──────────▶ ChangeAudit ──┐
- *   console ───ConsoleAudit───▶ ConsoleActionAudit ─┼─▶ AuditTrail ──▶ AuditLog (files, chain, rotation)
- *   identity, refusals ─────────▶ AccessAudit ───┤   queue, one flush       │ closed files
- *   mesh clients ───────────────▶ MeshAudit ─────┤                          │
- *   changed files ──────────────▶ ReloadAudit ──┘                          ▼
- *                                                    RecordKeeper (a record for each namespace, retention)
+ *   registry ───────────▶ ChangeAudit ────────┐
+ *   console ────────────▶ ConsoleActionAudit ─┼─▶ AuditTrail ──▶ AuditLog (files, hash chain, rotation)
+ *   identity, refusals ─▶ AccessAudit ────────┤   (queue)           │ closed files
+ *   xDS clients ────────▶ XdsAudit ───────────┤                     ▼
+ *   reloaded files ─────▶ ReloadAudit ────────┘                  AuditArchiver (per-namespace archives, retention)
  * </pre>
  *
- * <p>Changes and console actions are refused while the log cannot be written. Reads and heartbeats go on; they write
- * nothing when accepted. Threads: any.
+ * <p>While the log cannot be written, the gateway refuses registry changes and console actions. Reads and heartbeats
+ * keep working, because they are not logged when they succeed. This class is thread-safe.
  */
 public final class Audit implements AutoCloseable {
     private final AuditTrail trail;
-    private final RecordKeeper keeper;
+    private final AuditArchiver archiver;
     private final ChangeAudit changes;
     private final AccessAudit access;
     private final ConsoleActionAudit console;
     private final ReloadAudit reloads;
-    private final MeshAudit mesh;
+    private final XdsAudit xds;
     private final Clock clock;
 
-    private Audit(AuditTrail trail, RecordKeeper keeper, AuditRateLimiter limiter, Clock clock) {
+    private Audit(AuditTrail trail, AuditArchiver archiver, AuditRateLimiter limiter, Clock clock) {
         this.trail = trail;
-        this.keeper = keeper;
+        this.archiver = archiver;
         this.changes = new ChangeAudit(trail, limiter, clock);
         this.access = new AccessAudit(trail, limiter, clock);
         this.console = new ConsoleActionAudit(trail, limiter, clock);
         this.reloads = new ReloadAudit(trail, clock);
-        this.mesh = new MeshAudit(trail, limiter);
+        this.xds = new XdsAudit(trail, limiter);
         this.clock = clock;
     }
 
     /**
-     * Opens the log in the gateway's directory, and records the start.
+     * Opens the log in the gateway's data directory and records the startup.
      *
-     * @param clock for the times in lines
-     * @param nanos the monotonic clock, for rates
-     * @param version of this program
-     * @param alarms raised while it cannot be written
-     * @param kept what the store has kept of the log's end; empty: it keeps nothing
-     * @throws IOException if it cannot be written; the message says what to do
+     * @param clock the wall clock, for timestamps
+     * @param nanos the monotonic clock, for rate limits
+     * @param version the gateway's version
+     * @param alarms receives an alarm while the log cannot be written
+     * @param storedEnd a copy of the audit log's last lines, as saved in the registry store; empty if the store does
+     *     not keep such a copy
+     * @throws IOException if the log cannot be written; the message includes a remedy
      */
     public static Audit open(
             Path dataDir,
@@ -86,10 +87,10 @@ public final class Audit implements AutoCloseable {
             LongSupplier nanos,
             String version,
             Alarms alarms,
-            Optional<AuditEnd> kept)
+            Optional<AuditEnd> storedEnd)
             throws IOException {
         Path directory = dataDir.resolve(AuditFiles.DIRECTORY);
-        AuditLog log = AuditLog.open(directory, settings, clock, kept);
+        AuditLog log = AuditLog.open(directory, settings, clock, storedEnd);
         HeadComparison comparison = new HeadComparison(new AuditFiles(directory), log.head());
         AuditRateLimiter limiter = new AuditRateLimiter(clock, nanos);
         AuditTrail trail = new AuditTrail(log, limiter, alarms, clock);
@@ -97,93 +98,102 @@ public final class Audit implements AutoCloseable {
             trail.record(List.of(AuditEvent.of(clock.instant(), Kind.GATEWAY_STARTED)
                     .with("version", version)
                     .with("process", ProcessHandle.current().pid())));
-            compare(trail, comparison, kept.map(AuditEnd::head).orElse(""), clock);
+            compare(trail, comparison, storedEnd.map(AuditEnd::head).orElse(""), clock);
         } catch (IOException | RuntimeException | Error e) {
             close(log, e);
             throw e;
         }
-        trail.tellHead();
+        trail.logHead();
         trail.start();
-        RecordKeeper keeper = new RecordKeeper(directory, settings, trail, alarms, clock, step -> {});
-        keeper.start();
-        return new Audit(trail, keeper, limiter, clock);
+        AuditArchiver archiver = new AuditArchiver(directory, settings, trail, alarms, clock, step -> {});
+        archiver.start();
+        return new Audit(trail, archiver, limiter, clock);
     }
 
     /**
-     * Compares the log as found at the start with the head that the store has kept. A log that ends before it, or has
-     * another line there, is reported in the audit log, in the gateway's log and by an alarm.
+     * Checks at startup that the audit log still contains the last line whose number and hash were saved in the store.
+     * If that line is missing or has a different hash, logs a {@code chain-broken} event and raises an alarm.
      */
-    private static void compare(AuditTrail trail, HeadComparison comparison, String kept, Clock clock)
+    private static void compare(AuditTrail trail, HeadComparison comparison, String storedHead, Clock clock)
             throws IOException {
-        Optional<String> fault = comparison.with(kept);
+        Optional<String> fault = comparison.compareWith(storedHead);
         if (fault.isPresent()) {
-            trail.tellBroken(fault.get());
-            trail.doubtEarlierLines();
+            trail.raiseBrokenAlarm(fault.get());
+            trail.markExistingLinesUnverified();
             trail.record(List.of(AuditEvent.of(clock.instant(), Kind.CHAIN_BROKEN)
-                    .with("store_head", kept)
+                    .with("store_head", storedHead)
                     .with("message", fault.get())));
         }
     }
 
-    private static void close(AuditLog log, Throwable because) {
+    private static void close(AuditLog log, Throwable failure) {
         try {
             log.close();
         } catch (IOException e) {
-            because.addSuppressed(e);
+            failure.addSuppressed(e);
         }
     }
 
-    /** The log's end, for the store to keep with each commit. Never waits. */
+    /**
+     * Returns a snapshot of the end of the log: the last line's number and hash, and any lines not yet forced to disk.
+     * The registry's store saves this snapshot with each commit. Never blocks.
+     */
     public AuditEnd end() {
         return trail.end();
     }
 
-    /** Records changes, for the registry. */
+    /** Returns the sink that records the registry's changes. */
     public AuditSink changes() {
         return changes;
     }
 
-    /** Records from which revision on each namespace is served, for the registry. */
+    /** Returns the listener that records when the gateway starts and stops serving a namespace. */
     public RegistryListener namespaces() {
         return changes;
     }
 
-    /** Records connections and tokens, for identity. */
+    /** Returns the listener that records new connections and accepted tokens. */
     public IdentityListener access() {
         return access;
     }
 
-    /** Records refusals, for the outermost interceptor. */
+    /** Returns the listener that records refused calls, for use by the outermost gRPC server interceptor. */
     public RefusalListener refusals() {
         return access;
     }
 
-    /** Records the refusal of a request that is no gRPC call. */
-    public void refused(CallIdentity caller, String method, RefusedException why) {
-        access.refused(caller, method, why);
+    /** Records a refused request that is not a gRPC call. */
+    public void refused(CallIdentity caller, String method, RefusedException refusal) {
+        access.refused(caller, method, refusal);
     }
 
-    /** Records sign-ins and actions, for the console. */
+    /** Returns the listener that records console sign-ins and actions. */
     public ConsoleAudit console() {
         return console;
     }
 
-    /** Returns the latest events that match, the newest first; from memory. */
+    /** Returns the latest matching events from memory, newest first. */
     public EventPage recent(EventQuery query) {
         return trail.recent().find(query);
     }
 
-    /** The lines of the log that are known to fit together: from the end that the start found up to the last one. */
-    public Optional<CheckedLines> checkedLines() {
-        return trail.checkedLines();
+    /**
+     * Returns the range of lines whose hash chain is known to be intact. The range covers the tail of the log that was
+     * verified at startup, and all lines written since.
+     */
+    public Optional<VerifiedLines> verifiedLines() {
+        return trail.verifiedLines();
     }
 
-    /** @param listener told of each event that is no change, with its namespace; must return at once */
+    /**
+     * Sets a listener to call after each logged event, except for registry changes. The listener receives the event's
+     * namespace, if any, and must not block.
+     */
     public void onEvent(Consumer<Optional<NamespaceName>> listener) {
         trail.recent().onEvent(listener);
     }
 
-    /** Why callers were refused since the start, the most frequent reason first. */
+    /** Returns the number of refusals per reason since startup, most frequent first. */
     public List<RefusalCount> refusalCounts() {
         Stream<RefusalCount> calls = Arrays.stream(Refusal.values())
                 .map(reason -> new RefusalCount(reason.name(), refusals(reason), Remedies.of(reason.name())));
@@ -195,46 +205,55 @@ public final class Audit implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether the log can be written; if not, changes are refused and notes wait. Never waits. */
+    /**
+     * Returns whether the audit log is writable. While the log is unwritable, registry changes are refused and other
+     * audit events wait in a queue. Never blocks.
+     */
     public boolean isWritable() {
         return trail.isWritable();
     }
 
-    /** How many notes were dropped because the queue was full, since the last line that reported them. */
+    /**
+     * Returns the number of audit events that were dropped because the queue was full. The count is reset once it has
+     * been written to the audit log.
+     */
     public long lost() {
         return trail.lost();
     }
 
-    /** How often calls were refused for this reason since the start, those without a line included. */
+    /**
+     * Returns the number of calls refused for this reason since startup, including refusals that were not logged
+     * individually because of rate limiting.
+     */
     public long refusals(Refusal reason) {
         return access.count(reason);
     }
 
-    /** How many handshakes failed for this reason since the start. */
+    /** Returns the number of handshakes that failed for this reason since startup. */
     public long handshakeFailures(HandshakeFailure.Reason reason) {
         return access.count(reason);
     }
 
-    /** Records reloads, for the reloader. */
+    /** Returns the listener that records reloads of configuration files. */
     public ReloadListener reloads() {
         return reloads;
     }
 
-    /** Records what clients of a mesh reject. */
-    public NackListener mesh() {
-        return mesh;
+    /** Returns the listener that records each NACK, which an xDS client sends when it rejects an update. */
+    public NackListener xds() {
+        return xds;
     }
 
-    /** The check-ins of its threads. */
-    public List<CheckIn> checkIns() {
-        return List.of(trail.checkIn(), keeper.checkIn());
+    /** Returns the progress signals of the audit threads, which the watchdog uses to detect a hung thread. */
+    public List<ThreadHeartbeat> threadHeartbeats() {
+        return List.of(trail.threadHeartbeat(), archiver.threadHeartbeat());
     }
 
-    /** Records the end, and closes the log. */
+    /** Records the shutdown and closes the log. */
     @Override
     public void close() throws IOException {
-        keeper.close();
-        trail.note(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
+        archiver.close();
+        trail.enqueue(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
         trail.close();
     }
 }

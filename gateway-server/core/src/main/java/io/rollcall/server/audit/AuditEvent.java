@@ -13,14 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event before it has its place in the chain: named values in the order in which they are written, without empty
- * ones. Built by one thread and then handed over.
+ * An audit event that has not been added to the hash chain yet: an ordered set of named fields. Empty values are
+ * omitted. One thread builds an event and then hands it off.
  *
- * <p>Values are strings, numbers, booleans, and lists or maps of them; a string is cut at {@value #LONGEST} characters,
- * since some come from callers.
+ * <p>Values are strings, numbers, booleans, or lists or maps of these. Strings are truncated to
+ * {@value #MAX_STRING_LENGTH} characters, because some of them are supplied by untrusted callers.
  */
 final class AuditEvent {
-    static final int LONGEST = 300;
+    static final int MAX_STRING_LENGTH = 300;
     private static final DateTimeFormatter RFC_3339 = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -34,54 +34,62 @@ final class AuditEvent {
         this.kind = kind;
     }
 
-    /** The kinds of lines; the word in the log is the name in lower case, with hyphens. */
+    /**
+     * The event types. Each constant's name is written to the log in lower case with hyphens, so renaming a constant
+     * changes the file format.
+     */
     enum Kind {
         GATEWAY_STARTED,
         GATEWAY_STOPPED,
-        /** A namespace is served from now on, at the revision that the store had. */
+        /** The gateway started to serve a namespace. The event records the namespace's revision at that time. */
         NAMESPACE_OPENED,
         /** A namespace is no longer served. */
         NAMESPACE_CLOSED,
-        /** The first line of each file. */
+        /** A new log file was started. This event is the first line of every file. */
         FILE_BEGUN,
-        /** An unfinished line, left by a crash, was removed. */
+        /** The log was repaired after a crash: an incomplete line was removed, or lost lines were restored. */
         RECOVERED,
-        /** The last file does not end as it was written. */
+        /** The audit log was found to be modified, corrupted or incomplete. */
         CHAIN_BROKEN,
-        /** The lines of a closed file were sorted into the records of their namespaces; the file is deleted. */
+        /**
+         * The lines of a closed log file were copied to the archives of their namespaces. The log file is deleted next.
+         */
         FILE_SORTED,
-        /** The oldest lines of one record are deleted. */
+        /** The oldest lines in a namespace's audit archive are about to be deleted. */
         RECORD_CUT,
-        /** The log could not be written for a while. */
+        /** The audit log is writable again after a write failure. */
         RESUMED,
         /** Events were dropped because the queue was full. */
         LOST,
         CHANGE,
-        /** The changes in the named lines were not committed. */
+        /**
+         * Registry changes were written to the audit log, but then failed to commit. The event identifies the log lines
+         * that describe those changes.
+         */
         NOT_COMMITTED,
         REFUSAL,
-        /** How many further events of a kind exceeded the rate for lines of their own. */
+        /** A summary of events that were not logged individually because they exceeded a rate limit. */
         SUMMED_UP,
         CONNECTION,
         /** An open connection was closed because its credentials are no longer valid. */
-        CUT_OFF,
+        DISCONNECTED,
         CERTIFICATE_REFUSED,
         TOKEN,
-        /** A mesh client rejected what it was sent. */
+        /** An xDS client rejected an update. */
         NACK,
         SIGN_IN,
         SIGN_OUT,
         CONSOLE_ACTION,
         CONFIGURATION;
 
-        String word() {
+        String logName() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
-    /** @param time when it happened, by the wall clock */
+    /** Creates an event that happened at the given wall-clock time. */
     static AuditEvent of(Instant time, Kind kind) {
-        return new AuditEvent(time, kind).with("time", RFC_3339.format(time)).with("event", kind.word());
+        return new AuditEvent(time, kind).with("time", RFC_3339.format(time)).with("event", kind.logName());
     }
 
     AuditEvent in(@Nullable NamespaceName namespace) {
@@ -92,14 +100,14 @@ final class AuditEvent {
         return with("outcome", "accepted");
     }
 
-    /** @param reason a stable word */
+    /** Records that the audited request was refused. {@code reason} is a stable, machine-readable code. */
     AuditEvent refused(String reason) {
         return with("outcome", "refused").with("reason", reason);
     }
 
     AuditEvent with(String name, Object value) {
         if (!isEmpty(value)) {
-            fields.put(name, value instanceof String text ? cut(text) : value);
+            fields.put(name, value instanceof String text ? truncate(text) : value);
         }
         return this;
     }
@@ -111,11 +119,11 @@ final class AuditEvent {
         return value instanceof List<?> list && list.isEmpty();
     }
 
-    static String cut(String text) {
-        return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "…";
+    static String truncate(String text) {
+        return text.length() <= MAX_STRING_LENGTH ? text : text.substring(0, MAX_STRING_LENGTH) + "…";
     }
 
-    /** Returns its time, as precise as its line has it. */
+    /** Returns the time of the event, truncated to milliseconds as in the log. */
     Instant time() {
         return time;
     }
@@ -124,8 +132,8 @@ final class AuditEvent {
         return kind;
     }
 
-    boolean isOf(Kind one) {
-        return kind == one;
+    boolean hasKind(Kind expected) {
+        return kind == expected;
     }
 
     Map<String, Object> fields() {

@@ -22,17 +22,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The log's files in their directory, {@code audit-000001.jsonl} and so on, readable only by their owner. Files are
- * created or appended to; opening one never truncates it.
+ * Locates, creates and opens the audit log files, which are named {@code audit-000001.jsonl} and so on. The files are
+ * readable only by the user who owns them. Opening a file never truncates it.
  */
 final class AuditFiles {
-    /** The name of the directory within the gateway's. */
+    /** The name of the audit directory within the data directory. */
     static final String DIRECTORY = "audit";
 
     private static final Pattern NAME = Pattern.compile("audit-(\\d{6,12})\\.jsonl");
 
-    /** The same with digits of another script, which earlier versions wrote under some locales. */
-    private static final Pattern FOREIGN_NAME = Pattern.compile("audit-[^0-9A-Za-z]{6,24}\\.jsonl");
+    /** Matches file names with non-ASCII digits, which earlier versions wrote under some locales. */
+    private static final Pattern NON_ASCII_NAME = Pattern.compile("audit-[^0-9A-Za-z]{6,24}\\.jsonl");
 
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -43,11 +43,11 @@ final class AuditFiles {
         this.directory = directory;
     }
 
-    static Path make(Path directory) throws IOException {
+    static Path ensureDirectory(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             OwnerOnly.createDirectory(directory);
         } else if (Files.isDirectory(directory)) {
-            OwnerOnly.tighten(directory); // a copied directory may be open to others
+            OwnerOnly.restrict(directory); // a copied directory may be accessible to other users
         }
         return directory;
     }
@@ -60,16 +60,19 @@ final class AuditFiles {
         return directory.resolve(String.format(Locale.ROOT, "audit-%06d.jsonl", number));
     }
 
-    /** The existing files, by number. */
+    /** Returns the existing log files, keyed by file number. */
     SortedMap<Long, Path> list() throws IOException {
         return numbered(directory, NAME);
     }
 
-    /** The files of a directory by the number in their names; empty if it does not exist. */
-    static SortedMap<Long, Path> numbered(Path directory, Pattern form) throws IOException {
+    /**
+     * Returns the files in the directory whose names match the pattern, keyed by the number in the pattern's first
+     * group. Returns an empty map if the directory does not exist.
+     */
+    static SortedMap<Long, Path> numbered(Path directory, Pattern pattern) throws IOException {
         SortedMap<Long, Path> found = new TreeMap<>();
         for (Path entry : entries(directory)) {
-            Matcher name = form.matcher(String.valueOf(entry.getFileName()));
+            Matcher name = pattern.matcher(String.valueOf(entry.getFileName()));
             if (name.matches()) {
                 found.put(Long.parseLong(name.group(1)), entry);
             }
@@ -84,51 +87,55 @@ final class AuditFiles {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
         } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e); // as streams wrap it
+            throw new IOException(e.getMessage(), e); // convert the stream's unchecked exception back to a checked one
         }
     }
 
     /**
-     * Refuses a directory with files whose numbers are written in digits other than 0 to 9. They hold a part of the
-     * log, but which part only a person can find out.
+     * Checks that no log file has non-ASCII digits in its name. Earlier versions of Rollcall created such names under
+     * some locales. The gateway cannot determine where such a file belongs in the sequence of log files, so an operator
+     * must rename or remove it.
      *
-     * @throws IOException if there are any; the message names one and says what to do
+     * @throws IOException if there is such a file; the message includes the file's name and a remedy
      */
-    void requireKnownNames() throws IOException {
+    void requireAsciiNames() throws IOException {
         for (Path entry : entries(directory)) {
-            if (isForeign(String.valueOf(entry.getFileName()))) {
-                throw new IOException(entry + " is a file of the log with digits of another language in its name, as an"
-                        + " earlier version wrote them (expected: digits 0 to 9); if there is no audit-000001.jsonl"
-                        + " or later, rename it so, else keep it elsewhere");
+            if (hasNonAsciiDigits(String.valueOf(entry.getFileName()))) {
+                throw new IOException(
+                        entry + " is an audit log file with non-ASCII digits in its name, written by an earlier"
+                                + " version of Rollcall. If the directory already has a log file with ASCII digits"
+                                + " (like audit-000001.jsonl), move the misnamed file out of the directory."
+                                + " If not, rename the misnamed file using the digits 0 to 9");
             }
         }
     }
 
-    static boolean isForeign(String name) {
-        return FOREIGN_NAME.matcher(name).matches();
+    static boolean hasNonAsciiDigits(String name) {
+        return NON_ASCII_NAME.matcher(name).matches();
     }
 
     /**
-     * Creates a file, with its name durable. An existing file is used only if it is empty: a crash may have left it.
+     * Creates a log file and syncs its directory entry to disk. If the file already exists but is empty, which can
+     * happen after a crash, it is reused.
      *
-     * @throws IOException if it exists and is not empty, or cannot be created
+     * @throws IOException if the file exists and is not empty, or cannot be created
      */
     FileChannel create(long number) throws IOException {
         Path path = path(number);
         try {
-            FileChannel made = FileChannel.open(
+            FileChannel created = FileChannel.open(
                     path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.APPEND), OWNER_ONLY);
             try {
                 force(directory);
             } catch (IOException e) {
-                made.close();
+                created.close();
                 throw e;
             }
-            return made;
+            return created;
         } catch (FileAlreadyExistsException e) {
             if (!Files.isRegularFile(path) || Files.size(path) > 0) {
                 throw new FileAlreadyExistsException(
-                        path.toString(), null, "it is there already (expected: nothing); keep it elsewhere");
+                        path.toString(), null, "the file already exists; move it out of the directory");
             }
             return append(number);
         }
@@ -139,27 +146,27 @@ final class AuditFiles {
         return FileChannel.open(path(number), StandardOpenOption.APPEND);
     }
 
-    /** Makes a file's content durable, or a directory's creations and deletions of names. */
+    /** Syncs the content of a file, or the entries of a directory, to disk. */
     static void force(Path path) throws IOException {
         try (FileChannel opened = FileChannel.open(path, StandardOpenOption.READ)) {
             opened.force(true);
         }
     }
 
-    /** Appends to a file, and forces it to the disk. */
+    /** Appends to a file and syncs it to disk. */
     static void append(Path file, byte[] text) throws IOException {
-        try (FileChannel to = appendTo(file)) {
+        try (FileChannel channel = appendTo(file)) {
             ByteBuffer bytes = ByteBuffer.wrap(text);
             while (bytes.hasRemaining()) {
-                to.write(bytes);
+                channel.write(bytes);
             }
-            to.force(true);
+            channel.force(true);
         }
     }
 
     /**
-     * Opens a file for appending, and creates it, readable only by its owner, if it does not exist. Appended bytes are
-     * on the disk only after a force.
+     * Opens a file for appending, and creates it with owner-only permissions if necessary. Appended bytes are durable
+     * only after the channel is forced.
      */
     static FileChannel appendTo(Path path) throws IOException {
         return FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OWNER_ONLY);

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the hash-chained files. When {@link #append} returns, its lines are on the disk; those of {@link #write} are
- * there once the store has committed {@link #end}. When either throws, its lines are in no file, and the chain continues
- * from its previous end once there is room again.
+ * Writes the hash-chained audit log files. {@link #append} forces its lines to disk before it returns. {@link #write}
+ * usually does not: its lines become durable when the registry's store commits a copy of them (see {@link #end}). If
+ * either method throws, the log contains none of the lines from that call. The next successful write then continues the
+ * hash chain from the last line before the failure.
  *
  * <pre>
  *   audit-000001.jsonl          audit-000002.jsonl
@@ -34,16 +35,18 @@ import org.slf4j.LoggerFactory;
  *   4000 change
  * </pre>
  *
- * <p>The {@link RecordKeeper} sorts and then deletes closed files; this class only appends to the last one.
+ * <p>This class writes only to the newest file. {@link AuditArchiver} archives and deletes the older, closed files.
  *
- * <p>At the start, only the end of the last file is read. Lines that the store kept and the file lost in a crash of the
- * machine are written again ({@link LinesAfterCrash}). An unfinished line, left by a crash, is removed, and this is
- * recorded. If the end does not fit for another reason (it was edited or damaged), nothing is deleted: the log
- * continues in another file whose first lines say so, and the verifier always finds the place. The same happens when
- * the file is found shorter or longer than it was written, before or after a batch: a careless daily rotation that
- * truncates the file should not stop every tenant's changes, and the truncated lines are lost either way.
+ * <p>At startup, only the tail of the last file is read. Lines that were lost in a machine crash are restored from the
+ * store ({@link CrashRecovery}). An incomplete last line is removed, and the removal is logged. If the tail is invalid
+ * for any other reason, such as editing or corruption, the file is left unchanged so that the verifier can find the
+ * invalid line. Logging then continues in a new file that starts with a {@code chain-broken} event.
  *
- * <p>Threads: one at a time.
+ * <p>Logging also continues in a new file if the current file has an unexpected length before or after a write. That
+ * can happen when an external log rotation tool truncates the file. Refusing further writes instead would block every
+ * tenant's changes, and would not bring the truncated lines back.
+ *
+ * <p>This class is not thread-safe, except where noted.
  */
 final class AuditLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
@@ -51,104 +54,115 @@ final class AuditLog implements AutoCloseable {
     private final AuditFiles files;
     private final Settings settings;
     private final Clock clock;
-    private final List<AuditEvent> found = new ArrayList<>();
+    private final List<AuditEvent> recoveryEvents = new ArrayList<>();
     private final UnforcedLines unforced = new UnforcedLines();
-    /** Whether a store keeps them. */
-    private boolean isKept;
+    /** True if the registry's store keeps a backup copy of log lines that have not been forced to disk yet. */
+    private boolean isBackedByStore;
 
-    private volatile long number;
+    private volatile long fileNumber;
     private long length;
     private ChainHead head;
-    /** The last line on the disk; the later ones are {@link #unforced}. */
+    /** The number and hash of the last line that was forced to disk. Later lines are in {@link #unforced}. */
     private ChainHead forcedHead;
 
     private @Nullable FileChannel channel;
     private @Nullable Object fileKey;
-    /** Whether the file may hold bytes beyond its valid length, left by a failed attempt. */
+    /** True if a failed write may have left partial data after the file's last valid line. */
     private boolean isTorn;
 
-    private @Nullable String broken;
-    /** Volatile, as the console reads it. */
-    private volatile long checkedFrom;
+    private @Nullable String lastCorruption;
+    /** The number of the first line that is known to be intact. It is volatile because console threads read it. */
+    private volatile long verifiedFrom;
 
-    private AuditLog(AuditFiles files, Settings settings, Clock clock, long number, long length, ChainHead head) {
+    private AuditLog(AuditFiles files, Settings settings, Clock clock, long fileNumber, long length, ChainHead head) {
         this.files = files;
         this.settings = settings;
         this.clock = clock;
-        this.number = number;
+        this.fileNumber = fileNumber;
         this.length = length;
         this.head = head;
         this.forcedHead = head;
-        this.checkedFrom = head.seq() + 1;
+        this.verifiedFrom = head.seq() + 1;
     }
 
     /**
-     * Opens the log at its end, or a new one. Writes nothing, except that it removes an unfinished line, and writes
-     * again what is lost.
+     * Opens the log for appending, or starts a new log. This method modifies an existing file only to recover from a
+     * crash, by removing an incomplete line or restoring lost lines.
      *
-     * @param directory created if it does not exist
-     * @param clock for the times of the log's own lines
-     * @param kept of the log's end, by a store that goes on to keep it; empty: there is none, and all is forced
-     * @throws IOException if it cannot be used; the message says what to do
+     * @param directory the audit directory, which is created if necessary
+     * @param clock the wall clock, for the timestamps of events that this class generates
+     * @param stored the copy of the log's last lines that is saved in the registry's store. If this is empty, the store
+     *     does not keep such a copy, and every write is forced to disk.
+     * @throws IOException if the log cannot be opened; the message includes a remedy
      */
-    static AuditLog open(Path directory, Settings settings, Clock clock, Optional<AuditEnd> kept) throws IOException {
+    static AuditLog open(Path directory, Settings settings, Clock clock, Optional<AuditEnd> stored) throws IOException {
         AuditLog opened =
-                open(directory, settings, clock, kept.map(AuditEnd::unforced).orElse(List.of()));
-        opened.isKept = kept.isPresent();
+                open(directory, settings, clock, stored.map(AuditEnd::unforced).orElse(List.of()));
+        opened.isBackedByStore = stored.isPresent();
         return opened;
     }
 
-    private static AuditLog open(Path directory, Settings settings, Clock clock, List<Lines> kept) throws IOException {
+    private static AuditLog open(Path directory, Settings settings, Clock clock, List<Lines> stored)
+            throws IOException {
         try {
-            AuditFiles files = new AuditFiles(AuditFiles.make(directory));
-            files.requireKnownNames();
+            AuditFiles files = new AuditFiles(AuditFiles.ensureDirectory(directory));
+            files.requireAsciiNames();
             SortedMap<Long, Path> present = files.list();
             if (present.isEmpty()) {
                 return withoutFiles(files, settings, clock);
             }
             long last = present.lastKey();
-            int restored = LinesAfterCrash.restore(files, last, kept);
+            int restored = CrashRecovery.restore(files, last, stored);
             ChainTail tail = ChainTail.of(files.path(last));
             ChainHead head = tail.head().orElseGet(() -> ChainHead.NONE);
             long first = tail.first();
             if (tail.head().isEmpty() && present.headMap(last).size() > 0) {
-                // A crash right after a file was created: the chain's end is in the file before.
+                // The last file has no valid line, which happens if the gateway crashed right after creating the file.
+                // Continue the hash chain from the last line of the previous file.
                 ChainTail before = ChainTail.of(files.path(present.headMap(last).lastKey()));
                 head = before.head().orElse(ChainHead.NONE);
                 first = before.first();
             }
             String fault = tail.fault();
             if (fault != null) {
-                AuditFiles.force(files.path(last)); // the store keeps no lines of a file that is not the last
+                // This file is corrupt, so logging will continue in a new file. Force this file to disk first, because
+                // the registry's store can restore lost lines only for the newest file.
+                AuditFiles.force(files.path(last));
             }
             AuditLog opened = fault == null
                     ? new AuditLog(files, settings, clock, last, tail.length(), head)
                     : new AuditLog(files, settings, clock, last + 1, 0, head);
             opened.fileKey = fault == null ? key(files.path(last)) : null;
-            opened.checkedFrom = fault == null && first > 0 ? first : opened.checkedFrom;
+            opened.verifiedFrom = fault == null && first > 0 ? first : opened.verifiedFrom;
             opened.recover(tail, restored, files.path(last));
             return opened;
         } catch (IOException e) {
-            throw new IOException(sentence(directory, e), e);
+            throw new IOException(failureMessage(directory, e), e);
         }
     }
 
-    /** Opens a new log, or one whose files were removed while their sorted lines still exist. */
+    /**
+     * Opens the audit log when its directory contains no log files. If there are no archives either, this method starts
+     * a new log. If archives exist, someone must have removed the log files, and this method reports them as missing.
+     * The hash chain then continues from the last line of the {@code gateway} archive, which holds the lines that
+     * belong to no namespace.
+     */
     private static AuditLog withoutFiles(AuditFiles files, Settings settings, Clock clock) throws IOException {
-        KeptFiles kept = new KeptFiles(files.directory());
-        SortedMap<Long, Path> own = kept.of(KeptFiles.GATEWAY);
-        if (own.isEmpty()) {
+        ArchiveFiles archives = new ArchiveFiles(files.directory());
+        SortedMap<Long, Path> gatewayFiles = archives.of(ArchiveFiles.GATEWAY);
+        if (gatewayFiles.isEmpty()) {
             return new AuditLog(files, settings, clock, 1, 0, ChainHead.NONE);
         }
-        long missing = own.lastKey() + 1;
+        long missing = gatewayFiles.lastKey() + 1;
         AuditLog opened = new AuditLog(
                 files,
                 settings,
                 clock,
                 missing + 1,
                 0,
-                kept.end(kept.existing(KeptFiles.GATEWAY, own.lastKey())).head());
-        opened.breaks(
+                archives.end(archives.existing(ArchiveFiles.GATEWAY, gatewayFiles.lastKey()))
+                        .head());
+        opened.reportBroken(
                 files.path(missing),
                 "is missing",
                 AuditEvent.of(clock.instant(), Kind.CHAIN_BROKEN)
@@ -160,94 +174,112 @@ final class AuditLog implements AutoCloseable {
         String name = String.valueOf(file.getFileName());
         if (restored > 0) {
             log.warn(
-                    "{}: {} lines that a crash of the machine lost were written again, from the store", file, restored);
-            found.add(AuditEvent.of(clock.instant(), Kind.RECOVERED)
+                    "{}: {} lines were lost in a machine crash and have been restored from the registry's store",
+                    file,
+                    restored);
+            recoveryEvents.add(AuditEvent.of(clock.instant(), Kind.RECOVERED)
                     .with("file", name)
                     .with("restored_lines", restored));
         }
         if (tail.fault() != null) {
-            breaks(
+            reportBroken(
                     file,
-                    "does not fit from " + tail.fault() + " on: it was edited or damaged",
+                    "was edited or corrupted, and is invalid starting at " + tail.fault(),
                     AuditEvent.of(clock.instant(), Kind.CHAIN_BROKEN)
                             .with("file", name)
                             .with("from", String.valueOf(tail.fault())));
         } else if (tail.unfinished() > 0) {
             isTorn = true;
             channel().force(true);
-            log.warn("{}: {} bytes of an unfinished line dropped", file, tail.unfinished());
-            found.add(AuditEvent.of(clock.instant(), Kind.RECOVERED)
+            log.warn("{}: dropped {} bytes of an incomplete line", file, tail.unfinished());
+            recoveryEvents.add(AuditEvent.of(clock.instant(), Kind.RECOVERED)
                     .with("file", name)
                     .with("dropped_bytes", tail.unfinished()));
         }
     }
 
-    /** Reports a file that stays as it is, while the log continues in another. */
-    private void breaks(Path file, String what, AuditEvent line) {
-        String sentence = file + " " + what;
+    /**
+     * Logs an error about a corrupt or missing audit log file, and queues {@code line}, the audit event that records
+     * the problem. The event is included in the next write. A corrupt file is left unchanged.
+     */
+    private void reportBroken(Path file, String problem, AuditEvent line) {
+        String message = file + " " + problem;
         log.error(
-                "{}. It stays as it is, the log goes on in {}; see scripts/audit-verify", sentence, files.path(number));
-        broken = sentence;
-        doubtEarlierLines();
-        found.add(line);
+                "{}. Audit logging continues in {}; run scripts/audit-verify for details",
+                message,
+                files.path(fileNumber));
+        lastCorruption = message;
+        markExistingLinesUnverified();
+        recoveryEvents.add(line);
     }
 
-    /** The head of the chain. */
+    /** Returns the number and hash of the last line written. */
     ChainHead head() {
         return head;
     }
 
-    /** The last line on the disk. */
+    /** Returns the number and hash of the last line that was forced to disk. */
     ChainHead forcedHead() {
         return forcedHead;
     }
 
-    /** The end of the log, for the store to keep. */
+    /**
+     * Returns a snapshot of the end of the log: the last line's number and hash, and any lines not yet forced to disk.
+     * The registry's store saves this snapshot with each commit.
+     */
     AuditEnd end() {
         return new AuditEnd(head.toString(), unforced.batches());
     }
 
-    /** The number of the current file; those before it are closed. Threads: any. */
-    long number() {
-        return number;
+    /** Returns the number of the current file. All earlier files are closed. May be called from any thread. */
+    long fileNumber() {
+        return fileNumber;
     }
 
     /**
-     * The first line that was checked: the start reads the end of the log, and all later lines are written here, each
-     * chained to the one before. Threads: any.
+     * Returns the number of the first line that is known to be intact. That line and all later lines were either
+     * verified at startup or written by this process. May be called from any thread.
      */
-    long checkedFrom() {
-        return checkedFrom;
+    long verifiedFrom() {
+        return verifiedFrom;
     }
 
-    /** Counts only the lines to come as checked. */
-    void doubtEarlierLines() {
-        checkedFrom = head.seq() + 1;
-    }
-
-    /** Describes the damage of the files that was found since the start; empty: none. */
-    Optional<String> broken() {
-        return Optional.ofNullable(broken);
+    /** Excludes all lines written so far from the range that is known to be intact (see {@link #verifiedFrom()}). */
+    void markExistingLinesUnverified() {
+        verifiedFrom = head.seq() + 1;
     }
 
     /**
-     * Writes one line for each event, in a single write, and forces the file to the disk.
+     * Returns a description of the most recent corrupt or missing file found since startup, or empty if there is none.
+     */
+    Optional<String> lastCorruption() {
+        return Optional.ofNullable(lastCorruption);
+    }
+
+    /**
+     * Writes one line per event in a single write, and forces the file to disk.
      *
-     * @throws IOException if they are not on the disk; then none of them counts. The message says what to do
+     * @throws IOException if the lines cannot be made durable, in which case none of them are in the log; the message
+     *     includes a remedy
      */
     void append(List<AuditEvent> events) throws IOException {
         append(events, true);
     }
 
     /**
-     * As {@link #append}, but if a store keeps the log's end, its next commit of {@link #end}, or the next lines that
-     * are forced, bring them to the disk. The first line of a file, and a large batch, are forced at once.
+     * Like {@link #append}, but does not force the file to disk if the store keeps a copy of unforced lines. The lines
+     * then become durable when the store commits that copy ({@link #end}) or when the file is next forced. The first
+     * write to a new file and large writes are always forced immediately.
      */
     void write(List<AuditEvent> events) throws IOException {
-        append(events, !isKept);
+        append(events, !isBackedByStore);
     }
 
-    /** @throws IOException if what was written is not on the disk; it is written again before the next lines then */
+    /**
+     * Forces all written lines to disk.
+     *
+     * @throws IOException if the lines cannot be forced; in that case they are rewritten before the next write
+     */
     void force() throws IOException {
         if (!unforced.isEmpty()) {
             append(List.of(), true);
@@ -256,90 +288,101 @@ final class AuditLog implements AutoCloseable {
 
     private void append(List<AuditEvent> events, boolean isForced) throws IOException {
         try {
-            leaveChangedFile(0);
+            rotateIfModified(0);
             if (length >= settings.get(Setting.AUDIT_FILE_SIZE)) {
                 finishFile();
             }
             write(events, isForced, true);
         } catch (IOException e) {
-            takeBack(e);
-            throw new IOException(sentence(files.path(number), e), e);
+            rollBack(e);
+            throw new IOException(failureMessage(files.path(fileNumber), e), e);
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            takeBack(e);
+            OutOfMemory.exitIfOutOfMemory(e);
+            rollBack(e);
             throw e;
         }
-        found.clear();
+        recoveryEvents.clear();
     }
 
-    private void write(List<AuditEvent> events, boolean isForced, boolean mayBeginAnother) throws IOException {
+    private void write(List<AuditEvent> events, boolean isForced, boolean mayRotate) throws IOException {
         List<AuditEvent> all = new ArrayList<>();
         boolean isFirst = length == 0;
         if (isFirst) {
             all.add(fileBegun());
         }
-        all.addAll(found);
+        all.addAll(recoveryEvents);
         all.addAll(events);
         StringBuilder text = new StringBuilder();
         ChainHead after = head;
         for (AuditEvent event : all) {
-            String line = AuditLine.write(after, event.fields());
+            String line = AuditLine.format(after, event.fields());
             text.append(line);
             after = AuditLine.headOf(line);
         }
-        boolean forces = isForced || isFirst || !unforced.takes(text.length());
-        write(text.toString(), forces);
-        if (leaveChangedFile(text.length())) {
-            // It was truncated just now: these lines are not where they should be.
-            if (!mayBeginAnother) {
-                throw new IOException("it is changed again and again by another program; find out by which");
+        boolean mustForce = isForced || isFirst || !unforced.canAdd(text.length());
+        write(text.toString(), mustForce);
+        if (rotateIfModified(text.length())) {
+            // Another program modified the file during the write, and logging has switched to a new file. Write the
+            // same events to the new file.
+            if (!mayRotate) {
+                throw new IOException("another program keeps modifying the file; find and stop that program");
             }
             write(events, isForced, false);
             return;
         }
-        if (forces) {
+        if (mustForce) {
             unforced.clear();
             forcedHead = after;
         } else {
-            unforced.add(new Lines(number, length, text.toString()));
+            unforced.add(new Lines(fileNumber, length, text.toString()));
         }
         length += text.length();
         head = after;
         if (isFirst) {
-            log.info("audit log: {} begins, head {}", files.path(number), head);
+            log.info(
+                    "audit log: started file {}; hash chain head {} (last line's number and hash)",
+                    files.path(fileNumber),
+                    head);
         }
     }
 
     /**
-     * Continues in another file if this one does not have the length that was written to it.
+     * Switches to a new file if the current file has an unexpected length, which means that another program modified
+     * the file. Returns true if a new file was started.
      *
-     * @param more bytes that were just written
+     * @param justWritten the number of bytes just written, which {@code length} does not include yet
      */
-    private boolean leaveChangedFile(long more) throws IOException {
-        if (length + more == 0) {
-            return false; // nothing can be missing
+    private boolean rotateIfModified(long justWritten) throws IOException {
+        if (length + justWritten == 0) {
+            return false; // nothing has been written to this file yet
         }
         long size = channel().size();
         requireSameFile();
-        if (size == length + more) {
+        if (size == length + justWritten) {
             return false;
         }
-        Path file = files.path(number);
+        Path file = files.path(fileNumber);
         AuditEvent line = AuditEvent.of(clock.instant(), Kind.CHAIN_BROKEN)
                 .with("file", String.valueOf(file.getFileName()))
-                .with("bytes_written", length + more)
+                .with("bytes_written", length + justWritten)
                 .with("bytes_found", size);
-        channel().force(false); // the store keeps no lines of a file that is not the last
+        // Force this file to disk before switching to a new one, because the registry's store can restore lost lines
+        // only for the newest file.
+        channel().force(false);
         closeChannel();
-        String written = length + more + " bytes";
-        beginAnother();
-        breaks(file, "holds " + size + " bytes, but " + written + " were written; another program changed it", line);
+        String written = length + justWritten + " bytes";
+        startNextFile();
+        reportBroken(
+                file,
+                "has " + size + " bytes, but " + written
+                        + " were written by the gateway, so another program must have modified the file",
+                line);
         return true;
     }
 
-    private void beginAnother() {
-        long next = number + 1;
-        number = next; // written by one thread at a time
+    private void startNextFile() {
+        long next = fileNumber + 1;
+        fileNumber = next; // the increment need not be atomic, because only one thread writes at a time
         length = 0;
         fileKey = null;
         isTorn = false;
@@ -348,18 +391,18 @@ final class AuditLog implements AutoCloseable {
 
     private AuditEvent fileBegun() throws IOException {
         SortedMap<Long, Path> present = files.list();
-        present.put(number, files.path(number));
+        present.put(fileNumber, files.path(fileNumber));
         return AuditEvent.of(clock.instant(), Kind.FILE_BEGUN)
-                .with("file", number)
+                .with("file", fileNumber)
                 .with("oldest_file", present.firstKey());
     }
 
     private void write(String lines, boolean isForced) throws IOException {
-        FileChannel to = channel();
+        FileChannel out = channel();
         requireSameFile();
-        UnforcedLines.write(to, lines);
+        UnforcedLines.write(out, lines);
         if (isForced) {
-            to.force(false);
+            out.force(false);
         }
     }
 
@@ -367,27 +410,33 @@ final class AuditLog implements AutoCloseable {
         FileChannel open = channel;
         if (open == null) {
             if (fileKey == null) {
-                open = files.create(number);
-                fileKey = key(files.path(number));
+                open = files.create(fileNumber);
+                fileKey = key(files.path(fileNumber));
             } else {
                 requireSameFile();
-                open = files.append(number);
+                open = files.append(fileNumber);
             }
             channel = open;
             if (isTorn) {
-                open.truncate(unforced.forcedLength(length)); // never lengthens it
-                unforced.rewrite(open); // the disk may have lost them when it failed
+                // The earlier write failure may have made the kernel discard lines that were not yet forced to disk.
+                // Remove all unforced lines and write them again.
+                open.truncate(unforced.forcedLength(length)); // truncate() never extends a file
+                unforced.rewrite(open);
                 isTorn = false;
             }
         }
         return open;
     }
 
-    /** Lines in an unlinked file would be lost with the process. */
+    /**
+     * Checks that the log file's path still refers to the file that this class opened. Lines written to a deleted file
+     * would be lost when the process exits.
+     */
     private void requireSameFile() throws IOException {
-        Path path = files.path(number);
+        Path path = files.path(fileNumber);
         if (!Files.exists(path) || !key(path).equals(fileKey)) {
-            throw new IOException("it was moved, deleted or replaced while the gateway ran; put it back, or restart");
+            throw new IOException(
+                    "the file was moved, deleted or replaced while in use; restore it or restart the gateway");
         }
     }
 
@@ -395,7 +444,7 @@ final class AuditLog implements AutoCloseable {
         return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     }
 
-    private void takeBack(Throwable because) {
+    private void rollBack(Throwable failure) {
         FileChannel failed = channel;
         channel = null;
         if (failed != null) {
@@ -404,16 +453,19 @@ final class AuditLog implements AutoCloseable {
                 failed.truncate(length);
                 isTorn = !unforced.isEmpty();
             } catch (IOException e) {
-                because.addSuppressed(e); // the next attempt opens the file again, and truncates it
+                failure.addSuppressed(e); // the next write reopens and truncates the file
             }
         }
     }
 
     private void finishFile() throws IOException {
         channel().force(false);
-        log.info("audit log: {} ends, head {}", files.path(number), head);
+        log.info(
+                "audit log: closed file {}; hash chain head {} (last line's number and hash)",
+                files.path(fileNumber),
+                head);
         closeChannel();
-        beginAnother();
+        startNextFile();
     }
 
     private void closeChannel() throws IOException {
@@ -424,10 +476,10 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    private static String sentence(Path path, IOException e) {
+    private static String failureMessage(Path path, IOException e) {
         return "the audit log " + path + " "
-                + FileFailure.sentence(
-                        "cannot be written", e, "make room on its disk, or let the gateway's user write there");
+                + FileFailure.describe(
+                        "cannot be written", e, "free up disk space, or give the gateway's user write access");
     }
 
     @Override

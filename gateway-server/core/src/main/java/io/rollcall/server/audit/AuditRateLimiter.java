@@ -12,111 +12,115 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the rate of audit lines. For each kind, namespace and reason, a burst of events and then a number per second
- * have a line each; the others are counted, and one line a second reports the count. So a caller that is refused a
- * million times neither fills the disk nor displaces other namespaces' lines.
+ * Limits the rate of audit log lines, using one token bucket for each combination of event type, namespace and reason.
+ * Events above the limit are counted, and one summary line per second reports the count. As a result, even a million
+ * refused requests from one caller cannot fill the disk or crowd out the lines of other namespaces.
  *
- * <p>Thread-safe; locks are held only while counting. The number of counters is bounded by namespaces times reasons,
- * since only an accepted certificate has a namespace.
+ * <p>This class is thread-safe and holds locks only briefly, to update counters. Memory usage is bounded, because
+ * buckets exist only for configured namespaces and for a fixed set of event types and reasons.
  */
 final class AuditRateLimiter {
     private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Map<Key, Window> windows = new ConcurrentHashMap<>();
-    private final RegistrationSums registrations;
+    private final Map<Key, Bucket> buckets = new ConcurrentHashMap<>();
+    private final RegistrationSummarizer registrations;
     private final Clock clock;
     private final LongSupplier nanos;
 
     AuditRateLimiter(Clock clock, LongSupplier nanos) {
-        this.registrations = new RegistrationSums(clock, nanos);
+        this.registrations = new RegistrationSummarizer(clock, nanos);
         this.clock = clock;
         this.nanos = nanos;
     }
 
-    /** The sums of registrations, which have other rules. */
-    RegistrationSums registrations() {
+    /**
+     * Returns the summarizer for repeated node registrations. These registrations are limited per time window, rather
+     * than by a token bucket like other events.
+     */
+    RegistrationSummarizer registrations() {
         return registrations;
     }
 
     private record Key(Kind kind, @Nullable NamespaceName namespace, String reason) {}
 
     /**
-     * How many events may have lines of their own.
+     * The limit on events that are logged individually.
      *
-     * @param atOnce the burst
-     * @param perSecond the rate after the burst
+     * @param burst the burst size
+     * @param perSecond the sustained rate, in events per second
      */
-    record Budget(int atOnce, double perSecond) {}
+    record Budget(int burst, double perSecond) {}
 
-    private static final class Window {
-        private double left;
+    private static final class Bucket {
+        private double tokens;
         private long refilledAt;
-        private long more;
-        private long moreSince;
+        private long suppressed;
+        private long suppressedSince;
 
-        Window(Budget budget, long now) {
-            left = budget.atOnce;
+        Bucket(Budget budget, long now) {
+            tokens = budget.burst;
             refilledAt = now;
         }
     }
 
     /**
-     * Whether an event may have a line of its own; otherwise it has been counted.
+     * Returns whether an event is within the rate limit and may be logged individually. An event above the limit is
+     * counted in the next summary line instead.
      *
-     * @param namespace null: not known
-     * @param reason a word of a closed list
-     * @param budget the same for each kind and reason
+     * @param namespace the event's namespace, or null if it is unknown
+     * @param reason a reason code from a fixed set
+     * @param budget the limit, which must be the same in all calls with this event type and reason
      */
-    boolean admits(Kind kind, @Nullable NamespaceName namespace, String reason, Budget budget) {
+    boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, Budget budget) {
         long now = nanos.getAsLong();
-        Window window = windows.computeIfAbsent(new Key(kind, namespace, reason), key -> new Window(budget, now));
-        synchronized (window) {
-            double earned = (now - window.refilledAt) * budget.perSecond / WINDOW_NANOS;
-            window.left = Math.min(budget.atOnce, window.left + earned);
-            window.refilledAt = now;
-            if (window.left >= 1) {
-                window.left--;
+        Bucket bucket = buckets.computeIfAbsent(new Key(kind, namespace, reason), key -> new Bucket(budget, now));
+        synchronized (bucket) {
+            double earned = (now - bucket.refilledAt) * budget.perSecond / WINDOW_NANOS;
+            bucket.tokens = Math.min(budget.burst, bucket.tokens + earned);
+            bucket.refilledAt = now;
+            if (bucket.tokens >= 1) {
+                bucket.tokens--;
                 return true;
             }
-            if (window.more++ == 0) {
-                window.moreSince = now;
+            if (bucket.suppressed++ == 0) {
+                bucket.suppressedSince = now;
             }
             return false;
         }
     }
 
-    /** Returns the sums of past seconds, each once. */
-    List<AuditEvent> over() {
-        List<AuditEvent> sums = since(nanos.getAsLong() - WINDOW_NANOS);
-        sums.addAll(registrations.over());
-        return sums;
+    /** Removes and returns the summary events whose counting period has ended, so that they can be logged. */
+    List<AuditEvent> drainDue() {
+        List<AuditEvent> summaries = drainUpTo(nanos.getAsLong() - WINDOW_NANOS);
+        summaries.addAll(registrations.drainDue());
+        return summaries;
     }
 
-    /** Returns the sums not yet returned, for the end. */
-    List<AuditEvent> rest() {
-        List<AuditEvent> sums = since(nanos.getAsLong());
-        sums.addAll(registrations.rest());
-        return sums;
+    /** Removes and returns all summary events, even if their counting period has not ended. Called at shutdown. */
+    List<AuditEvent> drainAll() {
+        List<AuditEvent> summaries = drainUpTo(nanos.getAsLong());
+        summaries.addAll(registrations.drainAll());
+        return summaries;
     }
 
-    private List<AuditEvent> since(long latest) {
-        List<AuditEvent> sums = new ArrayList<>();
-        windows.forEach((key, window) -> {
-            synchronized (window) {
-                if (window.more > 0 && window.moreSince - latest <= 0) {
-                    sums.add(sum(key, window.more));
-                    window.more = 0;
+    private List<AuditEvent> drainUpTo(long latest) {
+        List<AuditEvent> summaries = new ArrayList<>();
+        buckets.forEach((key, bucket) -> {
+            synchronized (bucket) {
+                if (bucket.suppressed > 0 && bucket.suppressedSince - latest <= 0) {
+                    summaries.add(summary(key, bucket.suppressed));
+                    bucket.suppressed = 0;
                 }
             }
         });
-        return sums;
+        return summaries;
     }
 
-    private AuditEvent sum(Key key, long more) {
+    private AuditEvent summary(Key key, long suppressed) {
         return AuditEvent.of(clock.instant(), Kind.SUMMED_UP)
                 .in(key.namespace)
-                .with("of", key.kind.word())
+                .with("summarized_event", key.kind.logName())
                 .with("reason", key.reason)
-                .with("more", more);
+                .with("count", suppressed);
     }
 }

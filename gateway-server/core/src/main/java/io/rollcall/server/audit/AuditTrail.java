@@ -1,14 +1,14 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.adminui.ConsoleReports.CheckedLines;
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.adminui.ConsoleReports.VerifiedLines;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.registry.AuditEnd;
-import io.rollcall.server.watchdog.CheckIn;
 import io.rollcall.server.watchdog.OutOfMemory;
 import io.rollcall.server.watchdog.SharedTimer;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,187 +25,214 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queues events for the log and writes them in one order. Callers wait for some events to be written, and never for the
- * others.
+ * Serializes all writes to the audit log. Depending on the type of event, a caller either waits until the event is
+ * written or adds it to a queue.
  *
  * <pre>
- *   console actions ── record: returns when it is on the disk, or throws ─────────────┐
- *   changes ── recordWithCommit: returns when it is written; the store brings it      ─┼─▶ AuditLog
- *              to the disk with the change                                             │
- *   refusals, connections, tokens ── note: never waits ──▶ queue ── ten times a second ┘
+ *   Events                          Method             Behavior
+ *   console actions                 record             returns when the lines are durable, or throws
+ *   registry changes                recordWithCommit   returns when the lines are written; the store's commit then
+ *                                                      makes them durable together with the change
+ *   refusals, connections, tokens   enqueue            never blocks; the queue is written every 100 ms
  * </pre>
  *
- * Each of them also writes the {@value #NOTES_AT_ONCE} oldest notes, before its own events. While the log cannot be
- * written, the queue holds the first {@value #WAITING} notes and counts the others; both are written as soon as there
- * is room.
+ * <p>Each write contains up to {@value #MAX_QUEUED_PER_WRITE} queued events, followed by the caller's events. While the
+ * log cannot be written, the queue keeps the first {@value #QUEUE_CAPACITY} events, and further events are dropped.
+ * When the log becomes writable again, this class writes the queued events and records how many were dropped.
  *
- * <p>Threads: any; one of its own empties the queue.
+ * <p>This class is thread-safe. A background thread drains the queue.
  */
 final class AuditTrail implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditTrail.class);
-    static final int WAITING = 16_384;
-    private static final int NOTES_AT_ONCE = 512;
+    static final int QUEUE_CAPACITY = 16_384;
+    private static final int MAX_QUEUED_PER_WRITE = 512;
     static final String DISK = "the audit log's disk";
-    private static final Duration PERIOD = Duration.ofMillis(100);
-    private static final Duration RETRY = Duration.ofSeconds(1);
-    /** A line is forced at the latest after so long. */
+    private static final Duration FLUSH_PERIOD = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    /** The maximum delay between writing a line and forcing it to disk. */
     private static final Duration FORCE_PERIOD = Duration.ofSeconds(1);
 
     private static final Duration HEAD_PERIOD = Duration.ofMinutes(5);
 
-    private final AuditLog file;
+    private final AuditLog auditLog;
     private final AuditRateLimiter limiter;
     private final Alarms alarms;
     private final Clock clock;
-    private final BlockingQueue<AuditEvent> noted = new ArrayBlockingQueue<>(WAITING);
+    private final BlockingQueue<AuditEvent> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private final LongAdder lost = new LongAdder();
     private final RecentEvents recent = new RecentEvents();
     private final SharedTimer executor = new SharedTimer("audit-writer");
-    /** Events taken from the queue, or owed, that are not written yet. They are written first. */
-    private final List<AuditEvent> carried = new ArrayList<>();
+    /**
+     * Events that were taken from the queue or passed to {@link #enqueueGuaranteed}, but are not in the log yet. The
+     * next write to the log starts with these events.
+     */
+    private final List<AuditEvent> pending = new ArrayList<>();
 
     private volatile AuditEnd end;
     private volatile @Nullable Instant failingSince;
     private @Nullable Instant triedAt;
-    private ChainHead toldHead = ChainHead.NONE;
+    private ChainHead loggedHead = ChainHead.NONE;
 
-    AuditTrail(AuditLog file, AuditRateLimiter limiter, Alarms alarms, Clock clock) {
-        this.file = file;
-        this.end = file.end();
+    AuditTrail(AuditLog auditLog, AuditRateLimiter limiter, Alarms alarms, Clock clock) {
+        this.auditLog = auditLog;
+        this.end = auditLog.end();
         this.limiter = limiter;
         this.alarms = alarms;
         this.clock = clock;
     }
 
-    /** The check-in of its thread. */
-    CheckIn checkIn() {
-        return executor.checkIn();
+    /** Returns the progress signal of the writer thread, which the watchdog uses to detect a hang. */
+    ThreadHeartbeat threadHeartbeat() {
+        return executor.heartbeat();
     }
 
     void start() {
-        long period = PERIOD.toMillis();
-        var unused = executor.scheduleWithFixedDelay(
-                () -> CheckIn.whileWaitingFor(DISK, this::flushAndReport), period, period, TimeUnit.MILLISECONDS);
-        long second = FORCE_PERIOD.toMillis();
-        var unusedEither = executor.scheduleWithFixedDelay(
-                () -> CheckIn.whileWaitingFor(DISK, this::forceAndReport), second, second, TimeUnit.MILLISECONDS);
-        long minutes = HEAD_PERIOD.toMinutes();
-        var unusedToo = executor.scheduleWithFixedDelay(
-                () -> CheckIn.whileWaitingFor(DISK, this::tellHead), minutes, minutes, TimeUnit.MINUTES);
+        long period = FLUSH_PERIOD.toMillis();
+        var unusedFlush = executor.scheduleWithFixedDelay(
+                () -> ThreadHeartbeat.whileWaitingFor(DISK, this::flushAndReport),
+                period,
+                period,
+                TimeUnit.MILLISECONDS);
+        long forcePeriodMillis = FORCE_PERIOD.toMillis();
+        var unusedForce = executor.scheduleWithFixedDelay(
+                () -> ThreadHeartbeat.whileWaitingFor(DISK, this::forceAndReport),
+                forcePeriodMillis,
+                forcePeriodMillis,
+                TimeUnit.MILLISECONDS);
+        long headPeriodMinutes = HEAD_PERIOD.toMinutes();
+        var unusedHead = executor.scheduleWithFixedDelay(
+                () -> ThreadHeartbeat.whileWaitingFor(DISK, this::logHead),
+                headPeriodMinutes,
+                headPeriodMinutes,
+                TimeUnit.MINUTES);
     }
 
     /**
-     * Queues an event to be written soon. Never waits; events that do not fit into the queue are counted, and the count
-     * is written.
+     * Queues an event without blocking. If the queue is full, the event is dropped, and a later line reports the number
+     * of dropped events.
      */
-    void note(AuditEvent event) {
-        if (!noted.offer(event)) {
+    void enqueue(AuditEvent event) {
+        if (!queue.offer(event)) {
             lost.increment();
         }
     }
 
-    /** How many notes were dropped because the queue was full, since the last line that reported them. */
+    /**
+     * Returns the number of audit events that were dropped because the queue was full. The count is reset after it has
+     * been written to the audit log.
+     */
     long lost() {
         return lost.sum();
     }
 
-    /** The latest lines, for the console. */
+    /** Returns the latest events, for the console. */
     RecentEvents recent() {
         return recent;
     }
 
-    /** The last line, and those that are not on the disk. Never waits. */
+    /**
+     * Returns the number and hash of the log's last line, and the lines that have not been forced to disk. Never
+     * blocks.
+     */
     AuditEnd end() {
         return end;
     }
 
-    /** The lines that are known to fit together; empty: none yet. Never waits. */
-    Optional<CheckedLines> checkedLines() {
-        long from = file.checkedFrom();
+    /** Returns the range of lines with a verified hash chain, or empty if there are none yet. Never blocks. */
+    Optional<VerifiedLines> verifiedLines() {
+        long from = auditLog.verifiedFrom();
         return ChainHead.parse(end.head())
                 .filter(head -> head.seq() >= from)
-                .map(head -> new CheckedLines(from, head.seq(), head.toString()));
+                .map(head -> new VerifiedLines(from, head.seq(), head.toString()));
     }
 
-    /** Counts only the lines to come as checked: those before are not the ones that the store knows of. */
-    synchronized void doubtEarlierLines() {
-        file.doubtEarlierLines();
+    /**
+     * Excludes all lines written so far from {@link #verifiedLines}. Called if the audit log is inconsistent with the
+     * last line number and hash saved in the registry's store.
+     */
+    synchronized void markExistingLinesUnverified() {
+        auditLog.markExistingLinesUnverified();
     }
 
-    /** The number of the current file; those before it are closed. Never waits. */
+    /** Returns the number of the current file. All earlier files are closed. Never blocks. */
     long activeFile() {
-        return file.number();
+        return auditLog.fileNumber();
     }
 
-    /** Whether the last attempt to write succeeded. Never waits. */
+    /** Returns whether the last write succeeded. Never blocks. */
     boolean isWritable() {
         return failingSince == null;
     }
 
     /**
-     * Writes events after the notes that were queued before, and returns when all of them are on the disk.
+     * Writes the given events to the log, after previously queued events, and blocks until they are durable.
      *
-     * @return the last of these lines
-     * @throws IOException if they cannot be written; then they are in no file and never will be
+     * @return the number and hash of the last line written
+     * @throws IOException if the events cannot be written, in which case they are not in the log and are not retried
      */
     synchronized ChainHead record(List<AuditEvent> events) throws IOException {
-        write(events, file::append);
-        return file.head();
+        write(events, auditLog::append);
+        return auditLog.head();
     }
 
     /**
-     * As {@link #record}, but returns when they are written; the next commit of {@link #end} brings them to the disk.
-     * Without a store on a disk they are there when it returns.
+     * Like {@link #record}, but does not wait for the lines to be forced to disk. The store's next commit includes a
+     * copy of the lines, which makes them durable (see {@link #end}). If the store does not keep such a copy, the lines
+     * are forced before this method returns.
      */
     synchronized ChainHead recordWithCommit(List<AuditEvent> events) throws IOException {
-        write(
-                events,
-                failingSince == null ? file::write : file::append); // one that failed is forced to tell if it works
-        return file.head();
+        // After a write failure, force the lines to disk to confirm that the disk works again.
+        write(events, failingSince == null ? auditLog::write : auditLog::append);
+        return auditLog.head();
     }
 
-    /** As {@link #note}, but the events are never dropped, and are written before all later ones. */
-    void owe(List<AuditEvent> events) {
-        CheckIn.whileWaitingFor(DISK, () -> add(events));
+    /** Like {@link #enqueue}, but the events are never dropped and are written before all later events. */
+    void enqueueGuaranteed(List<AuditEvent> events) {
+        ThreadHeartbeat.whileWaitingFor(DISK, () -> add(events));
     }
 
     private synchronized void add(List<AuditEvent> events) {
-        carried.addAll(events);
+        pending.addAll(events);
     }
 
     /**
-     * Checks whether a log that could not be written can be written now.
+     * If the last write failed, attempts another write to check whether the log has become writable again.
      *
-     * @throws IOException if it cannot; the message says what to do
+     * @throws IOException if the log still cannot be written; the message includes a remedy
      */
     synchronized void probe() throws IOException {
         if (failingSince != null) {
-            write(List.of(), file::append);
+            write(List.of(), auditLog::append);
         }
     }
 
-    /** Writes the queued notes. */
+    /** Writes the next batch of queued events. */
     synchronized void flush() throws IOException {
-        takeNotes();
+        drainQueue();
         if (failingSince == null) {
-            carried.addAll(limiter.over()); // otherwise the sums keep counting
+            // Collect the rate limiter's summaries only while the log is writable. During a write failure, the
+            // summaries stay in the limiter, which keeps adding suppressed events to their counts.
+            pending.addAll(limiter.drainDue());
         }
-        if (!carried.isEmpty() || lost.sum() > 0) {
-            write(List.of(), file::append);
+        if (!pending.isEmpty() || lost.sum() > 0) {
+            write(List.of(), auditLog::append);
         }
     }
 
-    /** Brings all that is written to the disk. */
+    /** Forces all written lines to disk. */
     synchronized void force() throws IOException {
         if (failingSince == null) {
-            attempt(file::force);
-        } else if (isTimeToTry()) {
-            probe(); // nothing else may be written for long
+            attempt(auditLog::force);
+        } else if (isRetryDue()) {
+            probe(); // check now whether the log is writable again, because an idle gateway may not write for a while
         }
     }
 
-    /** A way to write lines. */
-    private interface Writing {
+    /**
+     * The method used to write events: either {@link AuditLog#append}, which always forces the lines to disk, or
+     * {@link AuditLog#write}, which may force them later.
+     */
+    private interface WriteMethod {
         void write(List<AuditEvent> events) throws IOException;
     }
 
@@ -213,14 +240,14 @@ final class AuditTrail implements AutoCloseable {
         void run() throws IOException;
     }
 
-    private void write(List<AuditEvent> events, Writing how) throws IOException {
-        takeNotes();
+    private void write(List<AuditEvent> events, WriteMethod method) throws IOException {
+        drainQueue();
         List<AuditEvent> batch = new ArrayList<>();
         Instant since = failingSince;
         if (since != null) {
             batch.add(AuditEvent.of(clock.instant(), Kind.RESUMED).with("failed_since", since.toString()));
         }
-        batch.addAll(carried);
+        batch.addAll(pending);
         long missing = lost.sum();
         if (missing > 0) {
             batch.add(AuditEvent.of(clock.instant(), Kind.LOST).with("events", missing));
@@ -229,9 +256,9 @@ final class AuditTrail implements AutoCloseable {
         if (batch.isEmpty()) {
             return;
         }
-        attempt(() -> how.write(batch));
-        recent.written(batch, file.head().seq());
-        carried.clear();
+        attempt(() -> method.write(batch));
+        recent.written(batch, auditLog.head().seq());
+        pending.clear();
         lost.add(-missing);
         succeeded();
     }
@@ -241,17 +268,17 @@ final class AuditTrail implements AutoCloseable {
             triedAt = clock.instant();
             attempt.run();
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             failed(e);
             throw e;
         }
-        end = file.end();
-        file.broken().ifPresent(this::tellBroken);
+        end = auditLog.end();
+        auditLog.lastCorruption().ifPresent(this::raiseBrokenAlarm);
     }
 
-    private void takeNotes() {
-        if (carried.size() < NOTES_AT_ONCE) {
-            noted.drainTo(carried, NOTES_AT_ONCE - carried.size());
+    private void drainQueue() {
+        if (pending.size() < MAX_QUEUED_PER_WRITE) {
+            queue.drainTo(pending, MAX_QUEUED_PER_WRITE - pending.size());
         }
     }
 
@@ -260,9 +287,9 @@ final class AuditTrail implements AutoCloseable {
             failingSince = clock.instant();
             log.error("the audit log cannot be written", e);
             alarms.raise(
-                    Subject.of(Matter.AUDIT_LOG),
+                    Subject.of(AlarmType.AUDIT_LOG),
                     "the audit log cannot be written",
-                    "changes and console actions are refused, reads and heartbeats go on",
+                    "changes and console actions are refused; reads and heartbeats continue",
                     String.valueOf(e.getMessage()));
         }
     }
@@ -271,28 +298,31 @@ final class AuditTrail implements AutoCloseable {
         Instant since = failingSince;
         if (since != null) {
             failingSince = null;
-            alarms.clear(Subject.of(Matter.AUDIT_LOG));
-            log.info("the audit log is written again, after {}", Duration.between(since, clock.instant()));
+            alarms.clear(Subject.of(AlarmType.AUDIT_LOG));
+            log.info("the audit log is writable again after {}", Duration.between(since, clock.instant()));
         }
     }
 
-    /** Raises an alarm until the next start: what is missing does not come back. */
-    void tellBroken(String what) {
+    /**
+     * Raises the alarm for a modified or corrupted log. The alarm stays active until the gateway restarts, because the
+     * missing lines cannot be recovered.
+     */
+    void raiseBrokenAlarm(String problem) {
         alarms.raise(
-                Subject.of(Matter.AUDIT_BROKEN),
-                "the audit log is not as it was written: " + what,
-                "what is missing stays missing; the log goes on in another file, which says so",
-                "find out who changed it, such as a program that rotates logs by cutting them; scripts/audit-verify"
-                        + " names the first line that does not fit; a restart ends this alarm");
+                Subject.of(AlarmType.AUDIT_BROKEN),
+                "the audit log was modified or corrupted: " + problem,
+                "missing lines cannot be recovered; audit logging continues, and the corruption is recorded in the log",
+                "run scripts/audit-verify to find the first invalid line, and find out what modified the log (for example,"
+                        + " a log rotation tool); then restart the gateway to clear this alarm");
     }
 
     private void flushAndReport() {
         try {
-            if (isTimeToTry()) {
+            if (isRetryDue()) {
                 flush();
             }
         } catch (IOException e) {
-            log.debug("the audit log is still not written", e); // already logged when it began
+            log.debug("the audit log still cannot be written", e); // failed() already logged an error
         }
     }
 
@@ -300,41 +330,50 @@ final class AuditTrail implements AutoCloseable {
         try {
             force();
         } catch (IOException e) {
-            log.debug("the audit log is not forced to the disk", e); // already logged when it began
+            log.debug("the audit log cannot be synced to disk", e); // failed() already logged an error
         }
     }
 
-    private synchronized boolean isTimeToTry() {
+    private synchronized boolean isRetryDue() {
         Instant last = triedAt;
         return failingSince == null
                 || last == null
-                || Duration.between(last, clock.instant()).abs().compareTo(RETRY) >= 0;
+                || Duration.between(last, clock.instant()).abs().compareTo(RETRY_INTERVAL) >= 0;
     }
 
-    /** Logs the head of the chain, as evidence if the gateway's log is kept elsewhere. */
-    synchronized void tellHead() {
-        ChainHead head = file.forcedHead();
-        if (!head.equals(toldHead)) {
-            toldHead = head;
-            log.info("audit log: head {}", head);
+    /**
+     * Writes the number and hash of the last durable audit line to the gateway's application log. If the application
+     * log is shipped to another machine, these values can later prove that the audit log was not truncated or
+     * rewritten.
+     */
+    synchronized void logHead() {
+        ChainHead head = auditLog.forcedHead();
+        if (!head.equals(loggedHead)) {
+            loggedHead = head;
+            log.info(
+                    "audit log: head {} (last line's number and hash;"
+                            + " pass this value to audit-verify --head to detect truncation)",
+                    head);
         }
     }
 
-    /** Writes the queued notes, and ends. */
+    /** Writes all queued events and closes the log. */
     @Override
     public void close() throws IOException {
-        executor.shutdown(); // no interrupt: it would close the file in the middle of a line
+        // Do not use shutdownNow(): interrupting the writer thread would close the file channel in the middle of a
+        // line.
+        executor.shutdown();
         try {
-            while (!noted.isEmpty()) {
+            while (!queue.isEmpty()) {
                 flush();
             }
-            owe(limiter.rest());
+            enqueueGuaranteed(limiter.drainAll());
             flush();
         } finally {
             synchronized (this) {
-                file.close();
+                auditLog.close();
             }
-            tellHead();
+            logHead();
         }
     }
 }

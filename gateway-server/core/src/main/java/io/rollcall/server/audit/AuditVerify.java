@@ -12,21 +12,23 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies that the audit log is as it was written; {@code scripts/audit-verify} starts it. */
+/** Verifies that the audit log has not been modified. This is the main class of {@code scripts/audit-verify}. */
 public final class AuditVerify {
-    private static final int DOES_NOT_FIT = 1;
+    private static final int VERIFICATION_FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
     private static final int NOT_CHECKED = 3;
-    private static final String FAULT = "The audit log does not verify: ";
-    private static final long A_MOMENT_MILLIS = 1_000;
-    private static final int LOOKS = 5;
-    private static final LineReader.Taker NOBODY = (seq, text) -> {};
+    private static final String FAILURE_PREFIX = "Audit log verification failed: ";
+    private static final long RETRY_DELAY_MILLIS = 1_000;
+    private static final int MAX_ATTEMPTS = 5;
+    private static final LineReader.LineConsumer IGNORE_LINES = (seq, text) -> {};
 
     private AuditVerify() {}
 
     /**
-     * @param arguments a head that was kept elsewhere, or an empty text; then the audit log's directory, or the gateway's.
-     *     Several are of gateways that shared a registry
+     * @param arguments the value of {@code --head}, followed by one or more audit or data directories. The
+     *     {@code --head} value is the number and hash of a line that the log must contain, or an empty string if the
+     *     option was not given. If there are several directories, they must belong to members of the same gateway
+     *     cluster.
      */
     public static void main(String[] arguments) {
         Program.run("audit-verify: ", NOT_CHECKED, () -> run(arguments));
@@ -35,23 +37,46 @@ public final class AuditVerify {
     private static void run(String[] arguments) throws InterruptedException {
         ChainHead head = ChainHead.parse(arguments[0]).orElse(null);
         if (head == null && !arguments[0].isEmpty()) {
-            fail("audit-verify: " + arguments[0] + " is no head (expected: 17:<64 hex digits>)", BAD_ARGUMENTS);
+            fail(
+                    "audit-verify: " + arguments[0] + " is not a valid value for --head"
+                            + " (expected: a line number, a colon and a hash of 64 hex digits)",
+                    BAD_ARGUMENTS);
         }
         List<Path> directories =
                 Arrays.stream(arguments).skip(1).map(AuditVerify::directory).toList();
-        SharedRevisions shared = new SharedRevisions();
+        CrossLogVerifier shared = new CrossLogVerifier();
         for (Path directory : directories) {
             String log = directory.toString();
             try {
-                verify(directory, head, directories.size() > 1 ? (seq, text) -> shared.read(log, seq, text) : NOBODY);
+                verify(
+                        directory,
+                        head,
+                        directories.size() > 1 ? (seq, text) -> shared.read(log, seq, text) : IGNORE_LINES);
             } catch (IOException e) {
                 fail("audit-verify: " + directory + " cannot be read (" + e + ")", NOT_CHECKED);
             }
+            System.out.println(successMessage(head != null, directories.size()));
         }
         if (directories.size() > 1) {
-            shared.fault().ifPresent(found -> fail("The audit logs do not fit together: " + found, DOES_NOT_FIT));
-            System.out.println("Each revision is in one of these logs alone.");
+            shared.fault()
+                    .ifPresent(found ->
+                            fail("The audit logs are inconsistent with each other: " + found, VERIFICATION_FAILED));
+            System.out.println("Each registry revision appears in exactly one of these audit logs.");
         }
+    }
+
+    /**
+     * Returns the message to print for an intact log. The advice depends on the number of directories, because
+     * {@code --head} can be used only when a single directory is verified.
+     */
+    private static String successMessage(boolean hasHead, int directoryCount) {
+        if (hasHead) {
+            return "Audit log OK.";
+        }
+        return directoryCount == 1
+                ? "Audit log OK. To detect truncation too, pass --head with the latest 'audit log: head'"
+                        + " value in the gateway's log."
+                : "Audit log OK. To detect truncation too, verify this directory separately with --head.";
     }
 
     private static Path directory(String text) {
@@ -61,7 +86,7 @@ public final class AuditVerify {
         if (!Files.isDirectory(directory)) {
             fail(
                     "audit-verify: " + given
-                            + " is no directory; name the gateway's data directory, or its audit log's",
+                            + " is not a directory; pass the gateway's data directory or its audit directory",
                     BAD_ARGUMENTS);
         }
         return directory;
@@ -71,54 +96,52 @@ public final class AuditVerify {
         try {
             return UserPath.of(text);
         } catch (IllegalArgumentException e) {
-            fail("audit-verify: the directory has " + e.getMessage(), BAD_ARGUMENTS);
+            fail("audit-verify: invalid directory path: " + e.getMessage(), BAD_ARGUMENTS);
             throw e;
         }
     }
 
     /**
-     * Verifies again after a mismatch: a gateway may have been writing its last line, sorting a file, or deleting an
-     * old one.
+     * Verifies one audit log and prints its statistics, or exits if the log is invalid. A failed verification is
+     * retried a few times, because a running gateway can make the log appear invalid for a moment. This happens while
+     * the gateway writes a line, archives a file or deletes an old file.
      */
-    private static void verify(Path directory, @Nullable ChainHead head, LineReader.Taker taker)
+    private static void verify(Path directory, @Nullable ChainHead head, LineReader.LineConsumer consumer)
             throws IOException, InterruptedException {
-        ChainVerifier verifier = new ChainVerifier(directory, head, taker);
-        Optional<ChainFault> fault = look(verifier);
-        for (int look = 1; look < LOOKS && fault.isPresent(); look++) {
-            Thread.sleep(A_MOMENT_MILLIS);
-            verifier = new ChainVerifier(directory, head, taker);
-            fault = look(verifier);
+        ChainVerifier verifier = new ChainVerifier(directory, head, consumer);
+        Optional<ChainFault> fault = verifyOnce(verifier);
+        for (int attempt = 1; attempt < MAX_ATTEMPTS && fault.isPresent(); attempt++) {
+            Thread.sleep(RETRY_DELAY_MILLIS);
+            verifier = new ChainVerifier(directory, head, consumer);
+            fault = verifyOnce(verifier);
         }
-        fault.ifPresent(found -> fail(FAULT + found, DOES_NOT_FIT));
-        for (RecordVerifier.Found record : verifier.records()) {
+        fault.ifPresent(found -> fail(FAILURE_PREFIX + found, VERIFICATION_FAILED));
+        for (ArchiveVerifier.Summary archive : verifier.archives()) {
             System.out.printf(
                     Locale.ROOT,
-                    "%s is kept from line %d of %s on: %,d lines%s%n",
-                    record.record(),
-                    record.firstLine(),
-                    record.since(),
-                    record.lines(),
-                    record.deletedUpTo() == 0
+                    "Archive %s starts at line %d (%s) and has %,d lines%s%n",
+                    archive.archive(),
+                    archive.firstLine(),
+                    archive.since(),
+                    archive.lines(),
+                    archive.deletedUpTo() == 0
                             ? ""
-                            : ", those up to line " + record.deletedUpTo() + " are deleted, on record");
+                            : "; the retention policy deleted this archive's lines up to line " + archive.deletedUpTo()
+                                    + ", as recorded in the log");
         }
-        if (head == null) {
-            System.out.println(
-                    "The end is unproven: whether later lines were cut off shows only by a head that was kept"
-                            + " elsewhere (--head).");
-        }
-        System.out.printf(Locale.ROOT, "%s fits: %,d lines, head %s%n", directory, verifier.lines(), verifier.head());
+        System.out.printf(
+                Locale.ROOT, "Verified %s: %,d lines, head %s%n", directory, verifier.lines(), verifier.head());
     }
 
-    private static Optional<ChainFault> look(ChainVerifier verifier) throws IOException {
+    private static Optional<ChainFault> verifyOnce(ChainVerifier verifier) throws IOException {
         try {
             return verifier.verify();
         } catch (NoSuchFileException e) {
-            return Optional.of(new ChainFault(String.valueOf(e.getFile()), "was there a moment before, and is gone"));
+            return Optional.of(new ChainFault(String.valueOf(e.getFile()), "the file disappeared during verification"));
         }
     }
 
-    private static void fail(String why, int code) {
-        Program.end(why, code);
+    private static void fail(String message, int code) {
+        Program.exit(message, code);
     }
 }

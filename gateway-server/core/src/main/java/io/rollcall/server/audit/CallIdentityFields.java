@@ -2,7 +2,7 @@ package io.rollcall.server.audit;
 
 import io.rollcall.server.identity.CallIdentity;
 
-/** Adds the caller and its address to a line. */
+/** Adds the caller's identity, address, certificate serial number and token ID to an audit event. */
 final class CallIdentityFields {
     private CallIdentityFields() {}
 

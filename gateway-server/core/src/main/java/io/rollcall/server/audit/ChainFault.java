@@ -1,13 +1,14 @@
 package io.rollcall.server.audit;
 
 /**
- * The first place where the log is not as it was written.
+ * The first place at which the audit log was found to be modified, corrupted or incomplete.
  *
- * @param where {@code file:line}, or a file
+ * @param location the location, as {@code file:line} or a file name
+ * @param problem a description of the problem
  */
-record ChainFault(String where, String what) {
+record ChainFault(String location, String problem) {
     @Override
     public String toString() {
-        return where + ": " + what;
+        return location + ": " + problem;
     }
 }

@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a file of the log. Reads only its last {@value #WINDOW} bytes, so that the time of a start does not depend
- * on the size of the log; {@link ChainVerifier} reads everything.
+ * The result of verifying the last lines of a log file. Only the last {@value #WINDOW} bytes are read, so that startup
+ * time does not depend on the size of the log. To verify the entire log, use {@link ChainVerifier}.
  *
- * @param first the number of the first line that was read; 0: there is none
- * @param head the last line that fits; empty: there is none
- * @param length of the file up to the end of its last finished line, in bytes
- * @param unfinished bytes after it: a line that a crash left unfinished
- * @param fault the first place that does not fit; null: all lines fit
+ * @param first the number of the first line that was read, or 0 if there is none
+ * @param head the number and hash of the last valid line, or empty if there is none
+ * @param length the length of the file up to the end of its last complete line, in bytes
+ * @param unfinished the length of an incomplete last line left by a crash, in bytes
+ * @param fault the position of the first invalid line, or null if all lines are valid
  */
 record ChainTail(
         long first,
@@ -30,7 +30,7 @@ record ChainTail(
         return of(file, Files.size(file));
     }
 
-    /** @param size how much of the file is looked at, in bytes */
+    /** Reads and verifies the last lines of the file, treating the file as if it were only {@code size} bytes long. */
     static ChainTail of(Path file, long size) throws IOException {
         try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "r")) {
             long from = Math.max(0, size - WINDOW);
@@ -38,7 +38,7 @@ record ChainTail(
             access.seek(from);
             access.readFully(bytes);
             String text = new String(bytes, StandardCharsets.ISO_8859_1);
-            // If the window begins in the middle of a line, that line is skipped.
+            // Unless reading started at the beginning of the file, the first line may be incomplete, so skip it.
             int begin = from == 0 ? 0 : text.indexOf('\n') + 1;
             int end = text.lastIndexOf('\n') + 1;
             if (from > 0 && begin >= end) {
@@ -56,8 +56,9 @@ record ChainTail(
             if (position == offset + lines.length()) {
                 break; // split() returns an empty string after the last line feed
             }
-            AuditLine line = AuditLine.read(text).filter(AuditLine::isWhole).orElse(null);
-            if (line == null || (head != null && !head.isBefore(line))) {
+            AuditLine line =
+                    AuditLine.parse(text).filter(AuditLine::isHashValid).orElse(null);
+            if (line == null || (head != null && !head.isFollowedBy(line))) {
                 return new ChainTail(first, Optional.ofNullable(head), size, 0, "byte " + position);
             }
             first = first == 0 ? line.seq() : first;

@@ -15,48 +15,52 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the whole log and finds the first line that does not fit: in the files that are not sorted yet, then in the
- * gateway's own record, whose lines state what is kept of the others, then in the other records. Lines may be missing
- * only at the start of a record, and only if the log states their deletion.
+ * Reads the entire audit log and finds the first invalid line. The unarchived log files are checked first, then the
+ * {@code gateway} archive, and finally the archive of each namespace. The {@code gateway} archive holds the lines that
+ * belong to no namespace. Those lines record what every archive should contain, so the {@code gateway} archive is
+ * checked before the other archives. Lines may be missing only at the start of an archive, and only if the log records
+ * their deletion.
  *
- * <p>By itself it cannot detect that the latest lines were removed, or that all lines from one on were rewritten with
- * matching hashes. A head that was kept elsewhere detects both.
+ * <p>The hash chain by itself cannot reveal that the latest lines were removed, or that all lines after some point were
+ * rewritten with recomputed hashes. To detect these attacks, pass a {@link ChainHead} that was saved outside the log.
  *
- * <p>Used once, by one thread.
+ * <p>Each instance is used only once, by a single thread.
  */
 final class ChainVerifier {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final AuditFiles files;
-    private final KeptFiles kept;
+    private final ArchiveFiles archiveFiles;
     private final @Nullable ChainHead expected;
-    private final LineReader.Taker lineTaker;
-    private final Map<Long, AuditLine> begins = new HashMap<>();
-    private final List<RecordVerifier.Found> records = new ArrayList<>();
+    private final LineReader.LineConsumer lineConsumer;
+    private final Map<Long, AuditLine> firstLines = new HashMap<>();
+    private final List<ArchiveVerifier.Summary> archives = new ArrayList<>();
     private ChainHead head = ChainHead.NONE;
     private long lines;
-    private long oldestNamed = 1;
+    private long oldestLoggedFile = 1;
     private boolean isHeadSeen;
 
     /**
-     * @param expected a head that was kept elsewhere; null: none
-     * @param lineTaker is given each line that is whole; some twice, if the log's files are sorted meanwhile
+     * @param expected the number and hash of a line that the log must contain, or null to skip this check. The value
+     *     comes from a copy that was saved outside the log.
+     * @param lineConsumer receives each line whose hash is valid. A line may be delivered twice if its file is being
+     *     archived.
      */
-    ChainVerifier(Path directory, @Nullable ChainHead expected, LineReader.Taker lineTaker) {
-        this.lineTaker = lineTaker;
+    ChainVerifier(Path directory, @Nullable ChainHead expected, LineReader.LineConsumer lineConsumer) {
+        this.lineConsumer = lineConsumer;
         this.files = new AuditFiles(directory);
-        this.kept = new KeptFiles(directory);
+        this.archiveFiles = new ArchiveFiles(directory);
         this.expected = expected;
     }
 
-    /** @return the first place that does not fit; empty: everything fits */
+    /** Returns the first fault, or empty if the log is intact. */
     Optional<ChainFault> verify() throws IOException {
         SortedMap<Long, Path> present = files.list();
-        SortedMap<String, SortedMap<Long, Path>> sorted = kept.list();
+        SortedMap<String, SortedMap<Long, Path>> archived = archiveFiles.list();
         if (present.isEmpty()) {
-            return fault(files.directory().toString(), "no audit-000001.jsonl or later is there");
+            return fault(files.directory().toString(), "no audit log files found (audit-000001.jsonl or later)");
         }
-        Statements latest = new Statements();
+        ArchiveManifest latest = new ArchiveManifest();
         for (Map.Entry<Long, Path> file : present.entrySet()) {
             boolean isFirst = !present.containsKey(file.getKey() - 1);
             Optional<ChainFault> found = verify(file.getValue(), file.getKey(), isFirst, latest);
@@ -64,83 +68,88 @@ final class ChainVerifier {
                 return found;
             }
         }
-        return verify(present, sorted, latest);
+        return verify(present, archived, latest);
     }
 
     private Optional<ChainFault> verify(
-            SortedMap<Long, Path> present, SortedMap<String, SortedMap<Long, Path>> sorted, Statements latest)
+            SortedMap<Long, Path> present, SortedMap<String, SortedMap<Long, Path>> archived, ArchiveManifest latest)
             throws IOException {
-        Statements all = new Statements();
-        Optional<ChainFault> found = verify(KeptFiles.GATEWAY, present, sorted, latest, all);
+        ArchiveManifest all = new ArchiveManifest();
+        Optional<ChainFault> found = verify(ArchiveFiles.GATEWAY, present, archived, latest, all);
         all.addAll(latest);
         if (found.isEmpty()) {
-            found = missingFile(present, all);
+            found = checkMissingFiles(present, all);
         }
-        TreeSet<String> others = new TreeSet<>(sorted.keySet());
-        others.addAll(all.records().keySet());
-        others.remove(KeptFiles.GATEWAY);
-        for (String record : others) {
+        TreeSet<String> others = new TreeSet<>(archived.keySet());
+        others.addAll(all.archives().keySet());
+        others.remove(ArchiveFiles.GATEWAY);
+        for (String archive : others) {
             if (found.isEmpty()) {
-                found = verify(record, present, sorted, all, new Statements());
+                found = verify(archive, present, archived, all, new ArchiveManifest());
             }
         }
-        return found.isPresent() ? found : headMissing(present);
+        return found.isPresent() ? found : checkHeadSeen(present);
     }
 
-    /** Checks that each missing file was sorted, and that the file after it continues from its end. */
-    private Optional<ChainFault> missingFile(SortedMap<Long, Path> present, Statements all) {
-        for (Map.Entry<Long, AuditLine> begin : new TreeMap<>(begins).entrySet()) {
-            long before = begin.getKey() - 1;
+    /**
+     * Checks that each missing log file was archived, and that the first line of the following file continues the
+     * archived file's hash chain.
+     */
+    private Optional<ChainFault> checkMissingFiles(SortedMap<Long, Path> present, ArchiveManifest all) {
+        for (Map.Entry<Long, AuditLine> firstLine : new TreeMap<>(firstLines).entrySet()) {
+            long before = firstLine.getKey() - 1;
             Optional<ChainHead> end = all.endOf(before);
-            if (end.isPresent() && !end.get().isBefore(begin.getValue())) {
+            if (end.isPresent() && !end.get().isFollowedBy(firstLine.getValue())) {
                 return fault(
-                        files.path(begin.getKey()) + ":1",
-                        "line " + begin.getValue().seq() + " does not follow on line "
+                        files.path(firstLine.getKey()) + ":1",
+                        "the hash chain is broken: line " + firstLine.getValue().seq() + " does not follow line "
                                 + end.get().seq());
             }
             boolean isKnown = present.containsKey(before) || end.isPresent();
-            if (!isKnown && present.containsKey(begin.getKey()) && begin.getKey() > present.firstKey()) {
-                return fault(files.path(before).toString(), "is missing");
+            if (!isKnown && present.containsKey(firstLine.getKey()) && firstLine.getKey() > present.firstKey()) {
+                return fault(files.path(before).toString(), "the file is missing");
             }
         }
         long first = present.firstKey();
-        if (oldestNamed < first && all.endOf(first - 1).isEmpty()) {
-            return fault(files.path(oldestNamed).toString(), "is missing, though the log says it is kept");
+        if (oldestLoggedFile < first && all.endOf(first - 1).isEmpty()) {
+            return fault(
+                    files.path(oldestLoggedFile).toString(), "the file is missing, but its deletion was not logged");
         }
         return Optional.empty();
     }
 
-    private Optional<ChainFault> headMissing(SortedMap<Long, Path> present) {
+    private Optional<ChainFault> checkHeadSeen(SortedMap<Long, Path> present) {
         if (expected == null || isHeadSeen) {
             return Optional.empty();
         }
         return expected.seq() > head.seq()
                 ? fault(
                         files.path(present.lastKey()) + ":end",
-                        "the log ends with line " + head.seq() + ", but there was a line " + expected.seq())
+                        "the log may have been truncated: it ends at line " + head.seq()
+                                + ", but --head refers to line " + expected.seq())
                 : fault(
                         files.directory().toString(),
-                        "line " + expected.seq() + " is no longer kept, so the head cannot be compared");
+                        "line " + expected.seq() + " is no longer retained, so it cannot be compared with --head");
     }
 
     private Optional<ChainFault> verify(
-            String record,
+            String archive,
             SortedMap<Long, Path> present,
-            SortedMap<String, SortedMap<Long, Path>> sorted,
-            Statements statements,
-            Statements stated)
+            SortedMap<String, SortedMap<Long, Path>> archived,
+            ArchiveManifest manifest,
+            ArchiveManifest collected)
             throws IOException {
-        RecordVerifier verifier = new RecordVerifier(
-                record, kept, sorted.getOrDefault(record, new TreeMap<>()), present, (line, text, file) -> {
-                    stated.read(text);
-                    lineTaker.take(line.seq(), text);
-                    if (isBegin(text)) {
-                        begins.put(file, line);
+        ArchiveVerifier verifier = new ArchiveVerifier(
+                archive, archiveFiles, archived.getOrDefault(archive, new TreeMap<>()), present, (line, text, file) -> {
+                    collected.read(text);
+                    lineConsumer.accept(line.seq(), text);
+                    if (isFileStart(text)) {
+                        firstLines.put(file, line);
                     }
                     return compare(line.head());
                 });
-        Optional<ChainFault> found = verifier.verify(statements.of(record));
-        verifier.found().ifPresent(records::add);
+        Optional<ChainFault> found = verifier.verify(manifest.of(archive));
+        verifier.summary().ifPresent(archives::add);
         lines += verifier.lines();
         return found;
     }
@@ -149,49 +158,57 @@ final class ChainVerifier {
         return head;
     }
 
-    /** How many lines were read. */
+    /** Returns the number of lines read. */
     long lines() {
         return lines;
     }
 
-    /** What is kept of each record. */
-    List<RecordVerifier.Found> records() {
-        return records;
+    /** Returns a summary of each non-empty archive. */
+    List<ArchiveVerifier.Summary> archives() {
+        return archives;
     }
 
-    private Optional<ChainFault> verify(Path file, long number, boolean isFirst, Statements statements)
+    private Optional<ChainFault> verify(Path file, long number, boolean isFirst, ArchiveManifest manifest)
             throws IOException {
-        try (LineReader from = new LineReader(file)) {
-            boolean isBegin = true;
-            for (String text = from.next().orElse(null);
+        try (LineReader reader = new LineReader(file)) {
+            boolean isFirstLine = true;
+            for (String text = reader.next().orElse(null);
                     text != null;
-                    text = from.next().orElse(null)) {
-                if (!from.isFinished()) {
-                    return fault(from.where(), "the line has no end");
+                    text = reader.next().orElse(null)) {
+                if (!reader.isLineComplete()) {
+                    return fault(reader.location(), "the line is incomplete");
                 }
-                AuditLine line = AuditLine.read(text).orElse(null);
-                if (line == null || !line.isWhole()) {
+                AuditLine line = AuditLine.parse(text).orElse(null);
+                if (line == null || !line.isHashValid()) {
                     return fault(
-                            from.where(), line == null ? "is no line of the log" : "its hash is not that of its text");
+                            reader.location(),
+                            line == null ? "not a valid audit log line" : "the hash does not match the line's content");
                 }
-                boolean isOldest = isFirst && isBegin && number > 1; // earlier lines are sorted, or no longer kept
-                if (!isOldest && !head.isBefore(line)) {
-                    return fault(from.where(), "line " + line.seq() + " does not follow on line " + head.seq());
+                boolean isOldest = isFirst
+                        && isFirstLine
+                        && number
+                                > 1; // if the previous file is missing, checkMissingFiles() verifies this line instead
+                if (!isOldest && !head.isFollowedBy(line)) {
+                    return fault(
+                            reader.location(),
+                            "the hash chain is broken: line " + line.seq() + " does not follow line " + head.seq());
                 }
-                if (isBegin && !isBeginOf(number, text)) {
-                    return fault(from.where(), "does not begin this file");
+                if (isFirstLine && !isStartOfFile(number, text)) {
+                    return fault(
+                            reader.location(),
+                            "the file does not start with a 'file-begun' event that names this file");
                 }
-                if (isBegin) {
-                    begins.put(number, line);
+                if (isFirstLine) {
+                    firstLines.put(number, line);
                 }
-                isBegin = false;
+                isFirstLine = false;
                 head = line.head();
                 lines++;
-                statements.read(text);
-                lineTaker.take(line.seq(), text);
-                Optional<String> other = compare(head);
-                if (other.isPresent()) {
-                    return fault(from.where(), other.get());
+                manifest.read(text);
+                lineConsumer.accept(line.seq(), text);
+                Optional<String> mismatch = compare(head);
+                if (mismatch.isPresent()) {
+                    return fault(reader.location(), mismatch.get());
                 }
             }
         }
@@ -205,21 +222,22 @@ final class ChainVerifier {
         isHeadSeen = true;
         return expected.equals(line)
                 ? Optional.empty()
-                : Optional.of("line " + line.seq() + " has another hash than the head that was given");
+                : Optional.of("line " + line.seq() + " does not have the hash given in --head");
     }
 
-    private boolean isBeginOf(long number, String line) throws IOException {
+    private boolean isStartOfFile(long number, String line) throws IOException {
         JsonNode begun = JSON.readTree(line);
-        oldestNamed = begun.path("oldest_file").asLong();
-        return isBegin(line) && begun.path("file").asLong() == number;
+        oldestLoggedFile = begun.path("oldest_file").asLong();
+        return isFileStart(line) && begun.path("file").asLong() == number;
     }
 
-    private static boolean isBegin(String line) throws IOException {
-        String word = AuditEvent.Kind.FILE_BEGUN.word();
-        return line.contains(word) && JSON.readTree(line).path("event").asText().equals(word);
+    private static boolean isFileStart(String line) throws IOException {
+        String eventName = AuditEvent.Kind.FILE_BEGUN.logName();
+        return line.contains(eventName)
+                && JSON.readTree(line).path("event").asText().equals(eventName);
     }
 
-    private static Optional<ChainFault> fault(String where, String what) {
-        return Optional.of(new ChainFault(where, what));
+    private static Optional<ChainFault> fault(String location, String problem) {
+        return Optional.of(new ChainFault(location, problem));
     }
 }

@@ -6,8 +6,8 @@ import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.CommandOutcome;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
-import io.rollcall.server.registry.Tenure;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -18,31 +18,40 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Records the registry's decisions. A change's line is written before the change is committed, and both reach the disk
- * in the store's flush:
+ * Records the registry's changes in the audit log. The audit line for a change is written before the change is
+ * committed. The store's commit then makes both the line and the change durable:
  *
  * <pre>
- *   decide ──▶ line ──▶ commit, with the line ──▶ reply
- *                          └─ failed: another line, "not-committed", says which lines were of no effect
+ *   success: decide the change ──▶ write its line ──▶ commit the change and the line ──▶ reply
+ *   failure: decide the change ──▶ write its line ──▶ the commit fails ──▶ write a "not-committed" line
  * </pre>
  *
- * If the gateway dies between line and commit, the next start's line {@code namespace-opened} gives the revision of the
- * store: an earlier line with a later revision was not committed.
+ * <p>A {@code not-committed} line identifies the earlier lines whose changes had no effect.
  *
- * <p>Threads: the registry's writer; namespaces begin and end on the thread that opens them.
+ * <p>If the gateway crashes between the write and the commit, the log contains a change that never took effect. Readers
+ * can recognize such a change by its revision. The next startup writes a {@code namespace-opened} line with the last
+ * committed revision, and the uncommitted change has a higher one.
+ *
+ * <p>Changes are reported to this class on the registry's writer thread. The opening or closing of a namespace is
+ * reported on the thread that opens or closes the namespace.
  */
 final class ChangeAudit implements AuditSink, RegistryListener {
-    private static final AuditRateLimiter.Budget REFUSALS = new AuditRateLimiter.Budget(10, 10);
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
-    /** Bounds the length of a line, however much one command changes. */
-    private static final int CHANGES_A_LINE = 50;
+    /**
+     * The maximum number of changes in one log line. A command that makes more changes is split across several lines.
+     */
+    private static final int MAX_CHANGES_PER_LINE = 50;
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
     private final Clock clock;
-    private Map<NamespaceName, Lines> intended = Map.of();
-    /** The outcomes of the batch before the commit that have no line of their own. */
-    private final Map<NamespaceName, List<CommandOutcome>> addedUp = new HashMap<>();
+    private Map<NamespaceName, LineRange> uncommitted = Map.of();
+    /**
+     * The repeated node registrations that are part of the current commit but have no log line of their own. If the
+     * commit succeeds, they are passed to {@link RegistrationSummarizer}, which logs them later as a summary.
+     */
+    private final Map<NamespaceName, List<CommandOutcome>> summarized = new HashMap<>();
 
     ChangeAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock) {
         this.trail = trail;
@@ -50,47 +59,50 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         this.clock = clock;
     }
 
-    /** The lines of one namespace in the batch before the commit. */
-    private record Lines(long first, long last) {
-        Lines with(Lines more) {
-            return new Lines(first, more.last);
+    /** The numbers of the first and last audit log lines written for one namespace in the current commit. */
+    private record LineRange(long first, long last) {
+        LineRange with(LineRange next) {
+            return new LineRange(first, next.last);
         }
     }
 
     @Override
-    public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
-        // Owed, so that it precedes the namespace's first change, however many namespaces there are.
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        // Use enqueueGuaranteed(). If many namespaces open at the same time, the ordinary queue could drop this event,
+        // or write it after the namespace's first change.
         AuditEvent opened = AuditEvent.of(clock.instant(), Kind.NAMESPACE_OPENED)
                 .in(namespace)
                 .with("revision", state.revision())
                 .with("epoch", state.bootstrap().epoch())
                 .with("term", state.leader().term());
-        trail.owe(List.of(tenure.number() == 0 ? opened : opened.with("claim", tenure.number())));
+        trail.enqueueGuaranteed(List.of(ownership.number() == 0 ? opened : opened.with("claim", ownership.number())));
     }
 
     @Override
-    public void standsBy(NamespaceName namespace) {
-        trail.owe(List.of(AuditEvent.of(clock.instant(), Kind.NAMESPACE_CLOSED).in(namespace)));
+    public void demoted(NamespaceName namespace) {
+        trail.enqueueGuaranteed(
+                List.of(AuditEvent.of(clock.instant(), Kind.NAMESPACE_CLOSED).in(namespace)));
     }
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-        // Its lines were written before, except for what is added up.
+        // recordIntent() already wrote the log lines. Now show the changes in the console, and pass the registrations
+        // that were not logged individually to the summarizer.
         trail.recent().committed(namespace);
-        List<CommandOutcome> own = addedUp.remove(namespace);
-        if (own != null) { // otherwise another gateway may have committed
-            own.forEach(limiter.registrations()::add);
+        List<CommandOutcome> outcomes = summarized.remove(namespace);
+        if (outcomes != null) { // null if, for example, another gateway made the commit
+            outcomes.forEach(limiter.registrations()::add);
         }
     }
 
     @Override
-    public void intend(List<CommandOutcome> outcomes) throws IOException {
+    public void recordIntent(List<CommandOutcome> outcomes) throws IOException {
         List<AuditEvent> events = new ArrayList<>();
-        Map<NamespaceName, Lines> ofNamespace = new LinkedHashMap<>();
+        Map<NamespaceName, LineRange> byNamespace = new LinkedHashMap<>();
         Map<NamespaceName, List<CommandOutcome>> withoutLine = new HashMap<>();
-        addedUp.clear();
+        summarized.clear();
         for (CommandOutcome outcome : outcomes) {
-            if (outcome.isAddedUp() && !limiter.registrations().hasLine(outcome)) {
+            if (outcome.isAggregated() && !limiter.registrations().needsOwnLine(outcome)) {
                 withoutLine
                         .computeIfAbsent(outcome.namespace(), first -> new ArrayList<>())
                         .add(outcome);
@@ -98,19 +110,20 @@ final class ChangeAudit implements AuditSink, RegistryListener {
             }
             int before = events.size();
             addLines(outcome, events);
-            // Relative to the batch's first line until its number is known.
-            ofNamespace.merge(outcome.namespace(), new Lines(before, events.size() - 1), Lines::with);
+            // Record which indexes of the events list belong to this namespace. After the events have been written, the
+            // indexes are converted to log line numbers.
+            byNamespace.merge(outcome.namespace(), new LineRange(before, events.size() - 1), LineRange::with);
         }
         long first = trail.recordWithCommit(events).seq() - events.size() + 1;
-        ofNamespace.replaceAll((namespace, lines) -> new Lines(first + lines.first, first + lines.last));
-        intended = ofNamespace;
-        addedUp.putAll(withoutLine);
+        byNamespace.replaceAll((namespace, lines) -> new LineRange(first + lines.first, first + lines.last));
+        uncommitted = byNamespace;
+        summarized.putAll(withoutLine);
     }
 
     private void addLines(CommandOutcome outcome, List<AuditEvent> events) {
         List<LogEntry> entries = outcome.entries();
-        for (int from = 0; from < entries.size(); from += CHANGES_A_LINE) {
-            List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + CHANGES_A_LINE));
+        for (int from = 0; from < entries.size(); from += MAX_CHANGES_PER_LINE) {
+            List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + MAX_CHANGES_PER_LINE));
             events.add(line(Kind.CHANGE, outcome)
                     .with("changes", part.stream().map(ChangeFields::of).toList()));
         }
@@ -120,28 +133,29 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         AuditEvent event = CallIdentityFields.add(
                         AuditEvent.of(clock.instant(), kind).in(outcome.namespace()), outcome.identity())
                 .with("method", outcome.name());
-        outcome.objection()
-                .ifPresentOrElse(message -> event.refused("OBJECTION").with("message", message), event::accepted);
-        return outcome.asked().isEmpty() ? event : event.with("asked", new TreeMap<>(outcome.asked()));
+        outcome.rejection()
+                .ifPresentOrElse(
+                        message -> event.refused("REQUEST_REJECTED").with("message", message), event::accepted);
+        return outcome.parameters().isEmpty() ? event : event.with("request", new TreeMap<>(outcome.parameters()));
     }
 
     @Override
     public void retract() {
         trail.recent().retracted();
         List<AuditEvent> events = new ArrayList<>();
-        intended.forEach((namespace, lines) -> events.add(AuditEvent.of(clock.instant(), Kind.NOT_COMMITTED)
+        uncommitted.forEach((namespace, lines) -> events.add(AuditEvent.of(clock.instant(), Kind.NOT_COMMITTED)
                 .in(namespace)
                 .with("first_line", lines.first)
                 .with("last_line", lines.last)));
-        intended = Map.of();
-        addedUp.clear();
-        trail.owe(events);
+        uncommitted = Map.of();
+        summarized.clear();
+        trail.enqueueGuaranteed(events);
     }
 
     @Override
-    public void refused(CommandOutcome outcome) {
-        if (limiter.admits(Kind.REFUSAL, outcome.namespace(), "OBJECTION", REFUSALS)) {
-            trail.note(line(Kind.REFUSAL, outcome));
+    public void recordRefusal(CommandOutcome outcome) {
+        if (limiter.tryAcquire(Kind.REFUSAL, outcome.namespace(), "REQUEST_REJECTED", REFUSAL_BUDGET)) {
+            trail.enqueue(line(Kind.REFUSAL, outcome));
         }
     }
 

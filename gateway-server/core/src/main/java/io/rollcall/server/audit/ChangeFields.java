@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a change in a line: enough to follow a namespace's history. Of the details of nodes it includes only the
- * address.
+ * Converts a registry change to audit log fields, with enough detail to follow a namespace's history. A node's address
+ * is included, but its metadata and capabilities are not.
  *
  * <pre>
  * {"revision":7,"epoch":1,"node":3,"incarnation":8831,"status":"failed","ended":"expired","ended_incarnation":8831}
@@ -36,10 +36,10 @@ final class ChangeFields {
         if (change instanceof Change.NodeChanged changed) {
             fields.node(changed.node());
             changed.ended().ifPresent(fields::ended);
-        } else if (change instanceof Change.NodeGone gone) {
-            fields.put("node", gone.node().value());
-            fields.put("status", "gone");
-            gone.ended().ifPresent(fields::ended);
+        } else if (change instanceof Change.NodeRemoved removal) {
+            fields.put("node", removal.node().value());
+            fields.put("status", "removed");
+            removal.ended().ifPresent(fields::ended);
         } else if (change instanceof Change.LeaderChanged changed) {
             fields.leader(changed.leader());
         } else if (change instanceof Change.BootstrapChanged changed) {
@@ -53,8 +53,8 @@ final class ChangeFields {
     private void node(Node node) {
         put("node", node.id().value());
         put("incarnation", number(node.session().incarnation()));
-        put("status", word(node.status()));
-        put("address", AuditEvent.cut(node.details().address()));
+        put("status", lowerCaseName(node.status()));
+        put("address", AuditEvent.truncate(node.details().address()));
     }
 
     private void leader(LeaderRegister leader) {
@@ -67,13 +67,15 @@ final class ChangeFields {
     }
 
     private void bootstrap(Bootstrap bootstrap) {
-        Session founder = bootstrap.founder();
-        put("founder", founder == null ? null : founder.node().value());
+        Session bootstrapNode = bootstrap.bootstrapNode();
+        put(
+                "bootstrap_node",
+                bootstrapNode == null ? null : bootstrapNode.node().value());
         put("confirmed", bootstrap.confirmed());
     }
 
     private void ended(SessionEnd end) {
-        put("ended", word(end.reason()));
+        put("ended", lowerCaseName(end.reason()));
         put("ended_incarnation", number(end.incarnation()));
     }
 
@@ -87,7 +89,7 @@ final class ChangeFields {
         }
     }
 
-    private static String word(Enum<?> value) {
+    private static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -8,9 +8,9 @@ import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Records sign-ins to the console, and the actions there. */
+/** Records console sign-ins and console actions in the audit log. */
 final class ConsoleActionAudit implements ConsoleAudit {
-    private static final AuditRateLimiter.Budget REFUSALS = new AuditRateLimiter.Budget(10, 10);
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
@@ -24,31 +24,31 @@ final class ConsoleActionAudit implements ConsoleAudit {
 
     @Override
     public void signedIn(String user, String address) {
-        trail.note(event(Kind.SIGN_IN, user, address).accepted());
+        trail.enqueue(event(Kind.SIGN_IN, user, address).accepted());
     }
 
     @Override
-    public void signInRefused(String user, String address, Refused reason) {
-        if (limiter.admits(Kind.SIGN_IN, null, reason.name(), REFUSALS)) {
-            trail.note(event(Kind.SIGN_IN, user, address).refused(reason.name()));
+    public void signInRefused(String user, String address, RefusalReason reason) {
+        if (limiter.tryAcquire(Kind.SIGN_IN, null, reason.name(), REFUSAL_BUDGET)) {
+            trail.enqueue(event(Kind.SIGN_IN, user, address).refused(reason.name()));
         }
     }
 
     @Override
     public void signedOut(String user, String address) {
-        trail.note(event(Kind.SIGN_OUT, user, address).accepted());
+        trail.enqueue(event(Kind.SIGN_OUT, user, address).accepted());
     }
 
     @Override
-    public void act(String user, String address, UserAction action) throws IOException {
+    public void recordAction(String user, String address, UserAction action) throws IOException {
         trail.record(List.of(
-                event(user, address, action).with("about", action.about()).accepted()));
+                event(user, address, action).with("details", action.details()).accepted()));
     }
 
     @Override
-    public void actionRefused(String user, String address, UserAction action, Refused reason) {
-        if (limiter.admits(Kind.CONSOLE_ACTION, namespace(action), reason.name(), REFUSALS)) {
-            trail.note(event(user, address, action).refused(reason.name()));
+    public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
+        if (limiter.tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), REFUSAL_BUDGET)) {
+            trail.enqueue(event(user, address, action).refused(reason.name()));
         }
     }
 

@@ -8,55 +8,59 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the log, as found at the start, with a head that was kept elsewhere. A line is written before its change is
- * committed, and what a crash of the machine takes is written again, so the log may be ahead of the store, but never
- * behind.
+ * Checks at startup that the audit log is consistent with the registry's store. With each commit, the store saves the
+ * log's head, which is the number and hash of the last log line. An intact log may extend past the saved head, because
+ * each change is logged before it is committed. An intact log never ends before the saved head, because lines lost in a
+ * machine crash are restored before this comparison.
  *
- * <p>Looks for the line only in files that are not sorted yet; {@link ChainVerifier} checks sorted lines.
+ * <p>Only unarchived files are searched. {@link ChainVerifier} checks archived lines.
  */
 final class HeadComparison {
     private final AuditFiles files;
-    private final ChainHead found;
+    private final ChainHead logHead;
 
-    /** @param found the head of the log at the start */
-    HeadComparison(AuditFiles files, ChainHead found) {
+    /** @param logHead the number and hash of the log's last line at startup */
+    HeadComparison(AuditFiles files, ChainHead logHead) {
         this.files = files;
-        this.found = found;
+        this.logHead = logHead;
     }
 
     /**
-     * Describes the mismatch, in a sentence without a full stop; empty: they match.
+     * Compares the audit log with the line number and hash that the registry's store saved. Returns a description of
+     * the mismatch, without trailing punctuation, or empty if the log matches.
      *
-     * @param kept a head as printed; empty: none is known
+     * @param storedHead the saved line number and hash in the form {@code SEQ:HASH}, or an empty string if none was
+     *     saved
      */
-    Optional<String> with(String kept) throws IOException {
-        if (kept.isEmpty()) {
+    Optional<String> compareWith(String storedHead) throws IOException {
+        if (storedHead.isEmpty()) {
             return Optional.empty();
         }
-        ChainHead expected = ChainHead.parse(kept).orElse(null);
+        ChainHead expected = ChainHead.parse(storedHead).orElse(null);
         if (expected == null) {
-            return Optional.of("the head that the store has kept cannot be read: " + AuditEvent.cut(kept));
+            return Optional.of(
+                    "the store's record of the last audit line cannot be parsed: " + AuditEvent.truncate(storedHead));
         }
-        if (expected.seq() > found.seq()) {
-            return Optional.of("it ended with line " + found.seq() + " at the start, but the store knows of a line "
-                    + expected.seq());
+        if (expected.seq() > logHead.seq()) {
+            return Optional.of("at startup, the log's last line was line " + logHead.seq()
+                    + ", but according to the store, the log had already reached line " + expected.seq());
         }
         return lineOf(expected.seq())
                 .filter(line -> !line.hash().equals(expected.hash()))
-                .map(line -> "its line " + line.seq() + " is not the one that the store knows of");
+                .map(line -> "line " + line.seq() + " does not match the hash that the store recorded for it");
     }
 
     private Optional<AuditLine> lineOf(long seq) throws IOException {
         SortedMap<Long, Path> present = files.list();
         for (Map.Entry<Long, Path> file : present.entrySet()) {
-            if (begins(present.get(file.getKey() + 1), seq)) {
+            if (startsAtOrBefore(present.get(file.getKey() + 1), seq)) {
                 continue; // the line is in a later file
             }
             try (LineReader lines = new LineReader(file.getValue())) {
                 for (String text = lines.next().orElse(null);
                         text != null;
                         text = lines.next().orElse(null)) {
-                    Optional<AuditLine> line = AuditLine.read(text);
+                    Optional<AuditLine> line = AuditLine.parse(text);
                     if (line.isPresent() && line.get().seq() >= seq) {
                         return line.filter(read -> read.seq() == seq);
                     }
@@ -66,14 +70,14 @@ final class HeadComparison {
         return Optional.empty();
     }
 
-    /** Whether a file begins with this line or an earlier one. */
-    private static boolean begins(@Nullable Path file, long seq) throws IOException {
+    /** Returns whether the number of the file's first line is at most {@code seq}. */
+    private static boolean startsAtOrBefore(@Nullable Path file, long seq) throws IOException {
         if (file == null) {
             return false;
         }
         try (LineReader lines = new LineReader(file)) {
             return lines.next()
-                    .flatMap(AuditLine::read)
+                    .flatMap(AuditLine::parse)
                     .filter(first -> first.seq() <= seq)
                     .isPresent();
         }

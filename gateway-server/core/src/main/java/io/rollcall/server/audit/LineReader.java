@@ -12,42 +12,42 @@ import java.util.Optional;
 import java.util.zip.ZipException;
 
 /**
- * Reads a file of the log line by line, one byte a character, for any bytes; decompresses one whose name ends with
- * {@value #COMPRESSED}. Used by one thread.
+ * Reads a log file line by line. Bytes are decoded as ISO 8859-1, so even a corrupt file causes no decoding errors.
+ * Files whose names end in {@value #GZIP_SUFFIX} are decompressed. This class is not thread-safe.
  */
 final class LineReader implements AutoCloseable {
-    /** The ending of the names of gzip files (RFC 1952). */
-    static final String COMPRESSED = ".gz";
+    /** The suffix of gzip files (RFC 1952). */
+    static final String GZIP_SUFFIX = ".gz";
 
     private static final int BUFFER = 64 << 10;
 
-    /** Is given lines of the log. */
-    interface Taker {
-        void take(long seq, String text) throws IOException;
+    /** A callback that receives the number and text of each audit log line. */
+    interface LineConsumer {
+        void accept(long seq, String text) throws IOException;
     }
 
     private final Path file;
     private final InputStream bytes;
     private long count;
-    private boolean isFinished = true;
+    private boolean isLineComplete = true;
 
-    /** @throws ZipException if it should be compressed, and is not */
+    /** @throws ZipException if the file has the gzip suffix but is not a gzip file */
     LineReader(Path file) throws IOException {
         this.file = file;
         this.bytes = open(file);
     }
 
     private static InputStream open(Path file) throws IOException {
-        return file.toString().endsWith(COMPRESSED)
-                ? new BufferedInputStream(WholeGzipInputStream.open(file), BUFFER)
+        return file.toString().endsWith(GZIP_SUFFIX)
+                ? new BufferedInputStream(StrictGzipInputStream.open(file), BUFFER)
                 : new BufferedInputStream(Files.newInputStream(file), BUFFER);
     }
 
     /**
-     * Returns the next line without its line feed; empty at the end.
+     * Returns the next line without its line feed, or empty at the end of the file.
      *
-     * @throws ZipException if it cannot be decompressed, is not what was compressed, or has bytes behind its end
-     * @throws EOFException if the end of what was compressed is missing
+     * @throws ZipException if the compressed data is corrupt or is followed by extra bytes
+     * @throws EOFException if the compressed data is truncated
      */
     Optional<String> next() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(512);
@@ -59,17 +59,17 @@ final class LineReader implements AutoCloseable {
             line.write(next);
         }
         count++;
-        isFinished = next == '\n';
+        isLineComplete = next == '\n';
         return Optional.of(line.toString(StandardCharsets.ISO_8859_1));
     }
 
-    /** Whether the last line read ended with a line feed. */
-    boolean isFinished() {
-        return isFinished;
+    /** Returns whether the last line read ended with a line feed. */
+    boolean isLineComplete() {
+        return isLineComplete;
     }
 
-    /** The position of the last line read, as {@code file:line}. */
-    String where() {
+    /** Returns the position of the last line read, as {@code file:line}. */
+    String location() {
         return file + ":" + count;
     }
 

@@ -19,57 +19,70 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /**
- * The latest lines of the audit log, in memory, for the console. Changes appear when they are committed, all others when
- * they are written.
+ * Holds the latest audit events in memory for the console. A registry change becomes visible when it is committed. Any
+ * other event becomes visible as soon as it is written to the audit log.
  *
  * <pre>
- *   written ─┬─ change ──▶ intended ── committed ──▶ byLine
- *            │                       └ retracted ──▶ (dropped)
- *            └─ others ────────────────────────────▶ byLine
+ *   a change is written:      the event waits in the "uncommitted" map
+ *   its commit succeeds:      the event moves to the "byLine" map, where queries find it
+ *   its commit fails:         the event is dropped
+ *   another event is written: the event goes directly to the "byLine" map
  * </pre>
  *
- * <p>When all of them take more than {@value #MOST_BYTES} bytes, the largest share loses its oldest events. A share is a
- * kind of event in a namespace: so no namespace displaces another's events, and no flood of refusals its changes.
+ * <p>Events are grouped by namespace and kind. When the total size of all events exceeds {@value #MAX_BYTES} bytes, the
+ * oldest events in the largest group are evicted. A busy namespace therefore cannot displace another namespace's
+ * events, and a flood of refusals cannot displace changes.
  *
- * <p>Threads: any; queries take no lock.
+ * <p>This class is thread-safe, and queries are lock-free.
  */
 final class RecentEvents {
-    static final int MOST_BYTES = 8 << 20;
+    static final int MAX_BYTES = 8 << 20;
 
-    /** Dropped at once, so that the largest share is looked for seldom. */
-    private static final int DROPPED_PART = 16;
+    /**
+     * Each eviction removes 1/16 of the events in the largest group. Evicting many events at a time avoids frequent
+     * searches for the largest group.
+     */
+    private static final int EVICTION_DIVISOR = 16;
 
     private final ConcurrentNavigableMap<Long, GatewayEvent> byLine = new ConcurrentSkipListMap<>();
-    /** The lines of each share, the oldest first; guarded by this, like all below. */
-    private final Map<Share, Deque<Long>> shares = new HashMap<>();
+    /**
+     * The line numbers of the events in each group (one group per namespace and event kind), oldest first. This map,
+     * {@link #uncommitted} and {@code bytes} are guarded by {@code this}.
+     */
+    private final Map<Group, Deque<Long>> groups = new HashMap<>();
 
-    private final Map<String, List<GatewayEvent>> intended = new HashMap<>();
-    private final int mostBytes;
+    private final Map<String, List<GatewayEvent>> uncommitted = new HashMap<>();
+    private final int maxBytes;
     private long bytes;
-    private volatile Consumer<Optional<NamespaceName>> listener = whose -> {};
+    private volatile Consumer<Optional<NamespaceName>> listener = namespace -> {};
 
-    private record Share(String namespace, Enum<?> kind) {}
+    private record Group(String namespace, Enum<?> kind) {}
 
     RecentEvents() {
-        this(MOST_BYTES);
+        this(MAX_BYTES);
     }
 
-    RecentEvents(int mostBytes) {
-        this.mostBytes = mostBytes;
+    RecentEvents(int maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
-    /** @param newListener told of each event that is no change, with its namespace; must return at once */
+    /**
+     * Sets the listener that is called whenever an event other than a registry change is added. The listener receives
+     * the event's namespace, if any, and must not block.
+     */
     void onEvent(Consumer<Optional<NamespaceName>> newListener) {
         listener = newListener;
     }
 
-    /** @param last the number of the last of these lines; the others precede it without a gap */
+    /**
+     * Adds events that were just written to consecutive log lines. {@code last} is the line number of the last event.
+     */
     void written(List<AuditEvent> lines, long last) {
         long line = last - lines.size();
-        for (AuditEvent each : lines) {
-            GatewayEvent event = EventWords.of(++line, each);
-            if (each.isOf(Kind.CHANGE)) {
-                intend(event);
+        for (AuditEvent auditEvent : lines) {
+            GatewayEvent event = EventDescriber.of(++line, auditEvent);
+            if (auditEvent.hasKind(Kind.CHANGE)) {
+                addUncommitted(event);
             } else {
                 add(event);
                 listener.accept(Optional.of(event.namespace())
@@ -79,49 +92,54 @@ final class RecentEvents {
         }
     }
 
-    private synchronized void intend(GatewayEvent change) {
-        intended.computeIfAbsent(change.namespace(), name -> new ArrayList<>()).add(change);
+    private synchronized void addUncommitted(GatewayEvent change) {
+        uncommitted
+                .computeIfAbsent(change.namespace(), name -> new ArrayList<>())
+                .add(change);
     }
 
-    /** The changes of a namespace that were written last are committed. */
+    /** Makes the namespace's pending changes visible to queries. Called after a successful commit. */
     synchronized void committed(NamespaceName namespace) {
-        List<GatewayEvent> changes = intended.remove(namespace.value());
+        List<GatewayEvent> changes = uncommitted.remove(namespace.value());
         if (changes != null) {
             changes.forEach(this::add);
         }
     }
 
-    /** The changes that were written last are not committed. */
+    /** Discards all uncommitted changes after a failed commit. */
     synchronized void retracted() {
-        intended.clear();
+        uncommitted.clear();
     }
 
     private synchronized void add(GatewayEvent event) {
         byLine.put(event.line(), event);
-        shares.computeIfAbsent(new Share(event.namespace(), event.kind()), share -> new ArrayDeque<>())
+        groups.computeIfAbsent(new Group(event.namespace(), event.kind()), group -> new ArrayDeque<>())
                 .add(event.line());
         bytes += bytes(event);
-        while (bytes > mostBytes) {
+        while (bytes > maxBytes) {
             dropOldest();
         }
     }
 
     private void dropOldest() {
         Deque<Long> largest =
-                shares.values().stream().max(Comparator.comparing(Deque::size)).orElseThrow();
-        for (int dropped = largest.size() / DROPPED_PART; dropped >= 0; dropped--) {
+                groups.values().stream().max(Comparator.comparing(Deque::size)).orElseThrow();
+        for (int dropped = largest.size() / EVICTION_DIVISOR; dropped >= 0; dropped--) {
             GatewayEvent event = byLine.remove(largest.remove());
             bytes -= event == null ? 0 : bytes(event);
         }
-        shares.values().removeIf(Deque::isEmpty);
+        groups.values().removeIf(Deque::isEmpty);
     }
 
-    /** Returns the approximate size in memory. */
+    /** Returns the approximate memory usage of an event, in bytes. */
     private static int bytes(GatewayEvent event) {
-        int fixed = 600; // the record, its strings' own objects, and its places in both maps
-        int texts = event.what().stream().mapToInt(text -> 60 + text.length()).sum();
+        int fixed = 600; // the event object, its String objects and its entries in byLine and groups
+        int texts = event.descriptions().stream()
+                .mapToInt(text -> 60 + text.length())
+                .sum();
         return fixed
                 + texts
+                + event.summary().length()
                 + event.caller().length()
                 + event.address().length()
                 + event.certificate().length()
@@ -133,7 +151,7 @@ final class RecentEvents {
         for (GatewayEvent event :
                 byLine.headMap(query.before(), false).descendingMap().values()) {
             if (query.matches(event)) {
-                if (found.size() == query.most()) {
+                if (found.size() == query.limit()) {
                     return new EventPage(found, true, since());
                 }
                 found.add(event);

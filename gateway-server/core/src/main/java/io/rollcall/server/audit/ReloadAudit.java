@@ -7,7 +7,10 @@ import java.time.Clock;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes audit lines about reloaded files. Does not wait: the files are already in force. */
+/**
+ * Records each reload of a configuration file in the audit log. The event is queued rather than written synchronously,
+ * because the reload has already taken effect.
+ */
 final class ReloadAudit implements ReloadListener {
     private final AuditTrail trail;
     private final Clock clock;
@@ -18,18 +21,18 @@ final class ReloadAudit implements ReloadListener {
     }
 
     @Override
-    public void taken(Alarm.Subject what, Map<String, String> hashes) {
-        trail.note(line(what).accepted().with("files", hashes));
+    public void applied(Alarm.Subject subject, Map<String, String> hashes) {
+        trail.enqueue(line(subject).accepted().with("files", hashes));
     }
 
     @Override
-    public void refused(Alarm.Subject what, String why) {
-        trail.note(line(what).refused("BAD_MATERIAL").with("message", why));
+    public void refused(Alarm.Subject subject, String message) {
+        trail.enqueue(line(subject).refused("CONFIGURATION_INVALID").with("message", message));
     }
 
-    private AuditEvent line(Alarm.Subject what) {
+    private AuditEvent line(Alarm.Subject subject) {
         return AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
-                .in(what.namespace().orElse(null))
-                .with("what", what.matter().name().toLowerCase(Locale.ROOT));
+                .in(subject.namespace().orElse(null))
+                .with("type", subject.type().name().toLowerCase(Locale.ROOT));
     }
 }

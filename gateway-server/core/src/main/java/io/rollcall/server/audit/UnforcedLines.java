@@ -9,23 +9,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The lines at the end of the log's file that are not forced to the disk yet; a copy of them is in the store.
+ * The lines at the end of the current log file that have not been forced to disk (fsync) yet. The registry's store
+ * saves a copy of them with each commit, so that they survive a machine crash.
  *
  * <pre>
- *   audit-000004.jsonl    ──────────────────────┬───────────┬───────────┐
- *                          forced to the disk   │ a batch   │ a batch   │
- *                                               └───────────┴───────────┘
- *                                                 unforced: the store has them in the commits of their changes
+ *   audit-000004.jsonl: │ lines forced to disk │ unforced batch 1 │ unforced batch 2 │
  * </pre>
  *
- * Threads: one at a time.
+ * <p>A batch consists of the lines of one write to the file.
+ *
+ * <p>This class is not thread-safe.
  */
 final class UnforcedLines {
-    /** A larger batch is forced: to copy so much costs the processor more than the flush that many changes share. */
-    static final int LARGEST_BATCH_BYTES = 8 << 10;
+    /**
+     * The size of the largest batch of lines that may stay unforced. A larger batch is forced to disk immediately,
+     * because a single fsync costs less than copying that much text to the store.
+     */
+    static final int MAX_BATCH_BYTES = 8 << 10;
 
-    /** A start after a crash has to read so many, at most. */
-    static final int MOST_BATCHES = 256;
+    /**
+     * The maximum number of batches that may be written without forcing the log to disk. This limit bounds how much
+     * data a restarting gateway must read from the store after a crash.
+     */
+    static final int MAX_BATCHES = 256;
 
     private final List<Lines> batches = new ArrayList<>();
     private long bytes;
@@ -35,7 +41,7 @@ final class UnforcedLines {
         bytes += batch.text().length();
     }
 
-    /** They are on the disk. */
+    /** Discards the in-memory copy of all batches. Called after the log file has been forced to disk. */
     void clear() {
         batches.clear();
         bytes = 0;
@@ -45,31 +51,34 @@ final class UnforcedLines {
         return batches.isEmpty();
     }
 
-    /** Whether another batch may be added; if not, it is forced, together with all before. */
-    boolean takes(int length) {
-        return length <= LARGEST_BATCH_BYTES && batches.size() < MOST_BATCHES;
+    /** Returns whether a batch of {@code length} bytes may be written without forcing the log file to disk. */
+    boolean canAdd(int length) {
+        return length <= MAX_BATCH_BYTES && batches.size() < MAX_BATCHES;
     }
 
     List<Lines> batches() {
         return List.copyOf(batches);
     }
 
-    /** The length of the file without them, in bytes. */
+    /** Given the file's total {@code length}, returns the length of the part that has been forced to disk, in bytes. */
     long forcedLength(long length) {
         return length - bytes;
     }
 
-    /** Writes them again, behind what is forced. */
-    void rewrite(FileChannel to) throws IOException {
+    /**
+     * Writes all unforced lines to the channel again. The caller must first truncate the file to its
+     * {@link #forcedLength}.
+     */
+    void rewrite(FileChannel channel) throws IOException {
         for (Lines batch : batches) {
-            write(to, batch.text());
+            write(channel, batch.text());
         }
     }
 
-    static void write(FileChannel to, String lines) throws IOException {
+    static void write(FileChannel channel, String lines) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.US_ASCII));
         while (bytes.hasRemaining()) {
-            to.write(bytes);
+            channel.write(bytes);
         }
     }
 }

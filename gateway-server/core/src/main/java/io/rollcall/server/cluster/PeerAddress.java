@@ -3,8 +3,8 @@ package io.rollcall.server.cluster;
 import io.rollcall.net.HostPort;
 
 /**
- * Where another gateway can be asked.
+ * The address and identity of a peer, which is another gateway in the gateway cluster.
  *
- * @param id the SPIFFE ID that its certificate must have
+ * @param id the SPIFFE ID that the peer's certificate must contain
  */
 public record PeerAddress(HostPort address, String id) {}

@@ -1,9 +1,9 @@
 package io.rollcall.server.cluster;
 
 import io.rollcall.peer.HeartbeatOutcome;
-import io.rollcall.server.failure.RefusedException;
-import io.rollcall.server.liveness.DistantLeases;
-import io.rollcall.server.liveness.HeardSession;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.liveness.RenewableSession;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -13,49 +13,62 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-/** The leases at the gateways that decide. Thread-safe. */
-public final class PeerLeases implements DistantLeases {
+/**
+ * Renews the leases of nodes whose namespace is owned by another gateway, by forwarding their heartbeats to that
+ * gateway. Thread-safe.
+ */
+public final class PeerLeases implements RemoteLeases {
     private final PeerLinks peers;
     private final Registry registry;
     private final BooleanSupplier isServing;
-    private final Executor late;
+    private final Executor deferredExecutor;
 
     /**
-     * @param isServing false once this gateway ends: no node is suspected for a stream that it ends then
-     * @param late answers what had to wait for the registry's writer, which must not send
+     * @param isServing returns false once this gateway is shutting down. Heartbeat streams that break after that point
+     *     are not reported to the namespace's owner, because the owner would then suspect healthy nodes.
+     * @param deferredExecutor sends delayed heartbeat responses. A response is delayed until this gateway's copy of the
+     *     namespace has caught up with the owner's. Without this executor, the registry's writer thread would send
+     *     these responses.
      */
-    public PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor late) {
+    public PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor deferredExecutor) {
         this.peers = peers;
         this.registry = registry;
         this.isServing = isServing;
-        this.late = late;
+        this.deferredExecutor = deferredExecutor;
     }
 
     @Override
-    public CompletableFuture<Optional<HeardSession>> beat(
+    public CompletableFuture<Optional<RenewableSession>> renew(
             NamespaceName namespace, NodeId node, long incarnationNumber) {
-        PassedHeartbeats heartbeats;
+        HeartbeatForwarder heartbeats;
         try {
             heartbeats = peers.link(namespace).heartbeats();
         } catch (RefusedException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return heartbeats.ask(namespace, node, incarnationNumber).thenCompose(outcome -> switch (outcome.getOutcome()) {
-            case OUTCOME_COUNTS ->
-                shownHere(namespace, outcome)
-                        .thenApply(shown -> Optional.of((beat, now) -> {
-                            if (isServing.getAsBoolean()) {
-                                heartbeats.broke(namespace, node, incarnationNumber, outcome.getHeardAt());
-                            }
-                        }));
-            case OUTCOME_NOT_FOUND -> shownHere(namespace, outcome).thenApply(shown -> Optional.empty());
-            default -> CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere());
-        });
+        return heartbeats
+                .forward(namespace, node, incarnationNumber)
+                .thenCompose(outcome -> switch (outcome.getOutcome()) {
+                    case OUTCOME_ACCEPTED ->
+                        awaitLocalRevision(namespace, outcome)
+                                .thenApply(caughtUp -> Optional.of((beat, now) -> {
+                                    if (isServing.getAsBoolean()) {
+                                        heartbeats.reportBrokenStream(
+                                                namespace, node, incarnationNumber, outcome.getReceivedAt());
+                                    }
+                                }));
+                    case OUTCOME_NOT_FOUND ->
+                        awaitLocalRevision(namespace, outcome).thenApply(caughtUp -> Optional.empty());
+                    default -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
+                });
     }
 
-    /** The answer tells of a state: this gateway may be behind it. */
-    private CompletableFuture<?> shownHere(NamespaceName namespace, HeartbeatOutcome outcome) {
-        CompletableFuture<?> shown = registry.of(namespace).stateFrom(outcome.getRevision());
-        return shown.isDone() ? shown : shown.thenRunAsync(() -> {}, late);
+    /**
+     * Returns a future that completes once this gateway's copy of the namespace has caught up to the revision in
+     * {@code outcome}, which is the owner's reply to a forwarded heartbeat.
+     */
+    private CompletableFuture<?> awaitLocalRevision(NamespaceName namespace, HeartbeatOutcome outcome) {
+        CompletableFuture<?> caughtUp = registry.of(namespace).stateAtLeast(outcome.getRevision());
+        return caughtUp.isDone() ? caughtUp : caughtUp.thenRunAsync(() -> {}, deferredExecutor);
     }
 }

@@ -6,12 +6,12 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.HeartbeatAgesReply;
+import io.rollcall.peer.HeartbeatAgesRequest;
 import io.rollcall.peer.PeerConsoleServiceGrpc;
 import io.rollcall.peer.PeerServiceGrpc;
-import io.rollcall.peer.SilencesReply;
-import io.rollcall.peer.SilencesRequest;
-import io.rollcall.server.failure.RefusalStatus;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,110 +21,127 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to another gateway, for calls and for heartbeats. Thread-safe. */
+/** A connection to another gateway, used to forward calls and heartbeats. Thread-safe. */
 final class PeerLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
     private final ManagedChannel channel;
-    private final PassedHeartbeats heartbeats;
+    private final HeartbeatForwarder heartbeats;
 
-    /** @param broke is told if the other gateway ends it */
-    PeerLink(ManagedChannel channel, LongSupplier nanos, Runnable broke) {
+    /** @param onDisconnect called if the peer closes the connection */
+    PeerLink(ManagedChannel channel, LongSupplier nanos, Runnable onDisconnect) {
         this.channel = channel;
-        this.heartbeats = new PassedHeartbeats(PeerServiceGrpc.newStub(channel), nanos, broke);
+        this.heartbeats = new HeartbeatForwarder(PeerServiceGrpc.newStub(channel), nanos, onDisconnect);
     }
 
-    /** Returns whether nothing more can be asked on it. */
-    boolean isOver() {
-        return heartbeats.isOver();
+    /** Returns whether this link is closed and accepts no more requests. */
+    boolean isClosed() {
+        return heartbeats.isClosed();
     }
 
     ManagedChannel channel() {
         return channel;
     }
 
-    PassedHeartbeats heartbeats() {
+    HeartbeatForwarder heartbeats() {
         return heartbeats;
     }
 
     /**
-     * Passes on what an administrator does.
+     * Forwards an administrator's console action to the peer.
      *
-     * @return fails with a {@link io.rollcall.server.failure.RefusedException} if nothing was changed for certain, and with a
-     *     {@link TimeoutException} if that is not known
+     * @return a future with the outcome. The future fails with a {@link io.rollcall.server.error.RefusedException} if
+     *     the action definitely had no effect, or with a {@link TimeoutException} if the result is unknown.
      */
     CompletableFuture<ActionOutcome> act(AdministratorAction action) {
-        CompletableFuture<ActionOutcome> answer = new CompletableFuture<>();
+        CompletableFuture<ActionOutcome> result = new CompletableFuture<>();
         PeerConsoleServiceGrpc.newStub(channel).act(action, new StreamObserver<>() {
             @Override
             public void onNext(ActionOutcome outcome) {
-                answer.complete(outcome);
+                result.complete(outcome);
             }
 
             @Override
             public void onError(Throwable failure) {
                 Metadata trailers = Status.trailersFromThrowable(failure);
-                answer.completeExceptionally(
-                        refusal(Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers)
-                                .<Throwable>map(refused -> refused)
-                                .orElseGet(() -> new TimeoutException("the gateway that decides did not answer")));
+                result.completeExceptionally(refusal(
+                                Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers)
+                        .<Throwable>map(refused -> refused)
+                        .orElseGet(() -> new TimeoutException("the gateway that owns the namespace did not respond")));
             }
 
             @Override
             public void onCompleted() {}
         });
-        return answer;
+        return result;
     }
 
     /**
-     * Returns the refusal of a call that was passed on, as its caller is to get it; empty: the other gateway sent none.
-     * This gateway has accepted the caller, so a refusal of credentials or rights is about this gateway, whose record in
-     * etcd may be missing for a moment.
+     * Returns the refusal to relay to the caller of a forwarded call, or empty if the peer sent no refusal.
+     *
+     * <p>Authentication and permission errors are converted to {@code NOT_OWNER}, so that the call is retried. This
+     * gateway has already authenticated and authorized the original caller, so such an error means that the peer
+     * rejected this gateway itself. An etcd record lists this gateway as running, and the peer rejects this gateway
+     * whenever that record is briefly missing.
      */
     static Optional<RefusedException> refusal(Status status, Metadata trailers) {
         return RefusalStatus.refusal(status, trailers)
                 .map(refused -> switch (refused.refusal().code()) {
-                    case UNAUTHENTICATED, PERMISSION_DENIED -> NamespaceRegistry.decidedElsewhere();
+                    case UNAUTHENTICATED, PERMISSION_DENIED -> NamespaceRegistry.notOwner();
                     default -> refused;
                 });
     }
 
-    /** Asks which nodes are silent that the other gateway hears. */
-    void silences(Consumer<SilencesReply> told) {
-        PeerServiceGrpc.newStub(channel).silences(SilencesRequest.getDefaultInstance(), new StreamObserver<>() {
-            @Override
-            public void onNext(SilencesReply reply) {
-                told.accept(reply);
-            }
+    /**
+     * Requests from the peer a list of the nodes that have not sent a heartbeat recently. The list covers only the
+     * namespaces that the peer owns.
+     */
+    void heartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
+        PeerServiceGrpc.newStub(channel)
+                .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), new StreamObserver<>() {
+                    @Override
+                    public void onNext(HeartbeatAgesReply reply) {
+                        onReply.accept(reply);
+                    }
 
-            @Override
-            public void onError(Throwable failure) {
-                log.debug("another gateway does not say which nodes are silent", failure);
-            }
+                    @Override
+                    public void onError(Throwable failure) {
+                        log.debug("failed to fetch the nodes' last heartbeat times from a peer gateway", failure);
+                    }
 
-            @Override
-            public void onCompleted() {}
-        });
+                    @Override
+                    public void onCompleted() {}
+                });
     }
 
-    /** Notices a gateway that stands still: its connections stay open, and what was asked of it would wait for ever. */
-    void look() {
-        if (heartbeats.isAnswered()) {
+    /**
+     * Pings the peer, or closes the link if the peer is hung. A hung peer keeps its connections open, so requests would
+     * wait forever if this method did not close the link.
+     */
+    void checkLiveness() {
+        if (heartbeats.isResponsive()) {
             heartbeats.ping();
         } else {
             close();
         }
     }
 
-    /** Closes the connection once its open calls are answered: a stream that is refused leaves it open. */
-    void retire() {
+    /**
+     * Closes the connection after its in-flight calls complete. This method is needed after the peer refuses the
+     * heartbeat stream, because that refusal makes {@link #isClosed} return true but leaves the connection open.
+     */
+    void closeGracefully() {
         channel.shutdown();
     }
 
-    /** Ends what is open on it: it is asked again elsewhere, if that is safe. */
+    /**
+     * Closes the link and cancels all in-flight requests. It is up to each caller to retry a request if that is safe.
+     */
     @Override
     public void close() {
-        heartbeats.close(); // first, or it takes the end for the other gateway's
+        // Close the heartbeat forwarder first, so that it does not mistake the channel's shutdown for a peer
+        // disconnect.
+        heartbeats.close();
         channel.shutdownNow();
     }
 }

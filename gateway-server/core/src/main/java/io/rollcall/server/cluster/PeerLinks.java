@@ -3,8 +3,8 @@ package io.rollcall.server.cluster;
 import io.grpc.ManagedChannel;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
-import io.rollcall.peer.SilencesReply;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.peer.HeartbeatAgesReply;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.time.Duration;
@@ -20,44 +20,51 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The connections to the other gateways, one to each. A connection ends when it breaks, or when its gateway answers no
- * more. Thread-safe.
+ * Maintains one connection to each of the other gateways. A connection is closed when it breaks or when the peer stops
+ * responding. Thread-safe.
  */
 public final class PeerLinks implements AutoCloseable {
     private final Membership membership;
     private final Function<PeerAddress, ManagedChannel> connect;
     private final LongSupplier nanos;
-    private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // guarded by this, like the next
-    private boolean isOver;
+    private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // this object's lock guards links and isClosed
+    private boolean isClosed;
 
-    /** When each gateway was last found to answer, or else first seen. */
-    private final Map<PeerAddress, Long> answeredAt = new ConcurrentHashMap<>();
+    /**
+     * The time in nanoseconds at which each peer was last known to be responsive. For a peer that has never replied,
+     * this is the time at which the peer was discovered.
+     */
+    private final Map<PeerAddress, Long> lastResponseAt = new ConcurrentHashMap<>();
 
-    /** Who runs and who decides, by what this gateway knows. */
+    /** This gateway's view of which gateways are running and which one owns each namespace. */
     public interface Membership {
-        /** Returns the gateway that decides for a namespace; empty: it is not known, or this one. */
-        Optional<PeerAddress> of(NamespaceName namespace);
+        /** Returns the owner of a namespace, or empty if the owner is unknown or is this gateway. */
+        Optional<PeerAddress> ownerOf(NamespaceName namespace);
 
-        /** Returns all other gateways that have a port for peers. */
+        /** Returns the other gateways that accept connections from peers. */
         Set<PeerAddress> others();
 
-        /** The connection to one of them has ended. Returns at once. */
-        void broke(PeerAddress peer);
+        /** Called when the connection to a peer is lost. Must not block. */
+        void onDisconnect(PeerAddress peer);
     }
 
-    /** @param nanos the monotonic clock */
+    /** @param nanos the monotonic clock, in nanoseconds */
     public PeerLinks(Membership membership, Function<PeerAddress, ManagedChannel> connect, LongSupplier nanos) {
         this.membership = membership;
         this.connect = connect;
         this.nanos = nanos;
     }
 
-    /** @throws RefusedException if no other gateway decides for the namespace at the moment */
+    /**
+     * Returns the connection to the gateway that owns the namespace.
+     *
+     * @throws RefusedException if no other gateway currently owns the namespace
+     */
     PeerLink link(NamespaceName namespace) {
-        return link(membership.of(namespace).orElseThrow(NamespaceRegistry::decidedElsewhere));
+        return link(membership.ownerOf(namespace).orElseThrow(NamespaceRegistry::notOwner));
     }
 
-    /** Passes on what an administrator does; as {@link PeerLink#act}. */
+    /** Forwards an administrator's console action to the namespace's owner. See {@link PeerLink#act}. */
     public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
         try {
             return link(new NamespaceName(action.getNamespace())).act(action);
@@ -67,67 +74,70 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     private synchronized PeerLink link(PeerAddress address) {
-        if (isOver) {
-            throw NamespaceRegistry.decidedElsewhere();
+        if (isClosed) {
+            throw NamespaceRegistry.notOwner();
         }
         PeerLink link = links.get(address);
-        if (link == null || link.isOver()) {
+        if (link == null || link.isClosed()) {
             if (link != null) {
-                link.retire();
+                link.closeGracefully();
             }
-            link = new PeerLink(connect.apply(address), nanos, () -> membership.broke(address));
+            link = new PeerLink(connect.apply(address), nanos, () -> membership.onDisconnect(address));
             links.put(address, link);
         }
         return link;
     }
 
     /**
-     * Connects to each gateway, so that its end is noticed at once, and closes connections on which nothing comes
-     * back. Call it several times a second.
+     * Keeps a connection open to every peer, so that a peer's exit is detected immediately, and closes connections to
+     * unresponsive peers. Call this method several times per second.
      */
-    public void look() {
-        Set<PeerAddress> present = membership.others();
+    public void checkPeers() {
+        Set<PeerAddress> peers = membership.others();
         synchronized (this) {
-            if (isOver) {
+            if (isClosed) {
                 return;
             }
             links.entrySet().stream()
-                    .filter(link -> !present.contains(link.getKey()))
+                    .filter(link -> !peers.contains(link.getKey()))
                     .forEach(link -> link.getValue().close());
-            links.keySet().retainAll(present);
+            links.keySet().retainAll(peers);
         }
-        answeredAt.keySet().retainAll(present);
-        for (PeerAddress address : present) {
+        lastResponseAt.keySet().retainAll(peers);
+        for (PeerAddress address : peers) {
             PeerLink link = link(address);
-            link.look();
-            if (link.heartbeats().wasEverAnswered() || !answeredAt.containsKey(address)) {
-                answeredAt.put(address, nanos.getAsLong());
+            link.checkLiveness();
+            if (link.heartbeats().hasEverReplied() || !lastResponseAt.containsKey(address)) {
+                lastResponseAt.put(address, nanos.getAsLong());
             }
         }
     }
 
-    /** Returns the addresses of the gateways that have not answered this one for so long, sorted. */
-    public List<String> silentFor(Duration time) {
+    /** Returns, in sorted order, the addresses of the peers whose last response was more than {@code time} ago. */
+    public List<String> unresponsiveFor(Duration time) {
         long now = nanos.getAsLong();
-        return answeredAt.entrySet().stream()
+        return lastResponseAt.entrySet().stream()
                 .filter(peer -> now - peer.getValue() > time.toNanos())
                 .map(peer -> peer.getKey().address().toString())
                 .sorted()
                 .toList();
     }
 
-    /** Asks all of them which nodes are silent. Call it every few seconds. */
-    public void askForSilences(Consumer<SilencesReply> told) {
+    /**
+     * Requests from each peer a list of the nodes that have not sent a heartbeat to that peer recently. Call this
+     * method every few seconds.
+     */
+    public void requestHeartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
         List<PeerLink> open;
         synchronized (this) {
             open = List.copyOf(links.values());
         }
-        open.forEach(link -> link.silences(told));
+        open.forEach(link -> link.heartbeatAges(onReply));
     }
 
     @Override
     public synchronized void close() {
-        isOver = true;
+        isClosed = true;
         links.values().forEach(PeerLink::close);
     }
 }

@@ -1,9 +1,11 @@
 /**
- * Any gateway of a cluster may be asked: what only the one that decides can answer is passed on to it.
+ * Forwarding between gateways. A client may call any gateway in a gateway cluster; a standby forwards the requests that
+ * only the namespace's owner can serve.
  *
  * <pre>
- *   node ──▶ this gateway ──▶ HoldingInterceptor ──▶ PassingInterceptor ──changes──▶ the gateway that decides
- *                                 (waits for one)     PassedHeartbeats ──batches──▶
+ *   AwaitOwnerInterceptor   holds a node's call until the namespace has an owner
+ *   ForwardingInterceptor   then forwards the call to the owner, if the call is a write
+ *   HeartbeatForwarder      forwards heartbeats to the owner in batches
  * </pre>
  */
 @NullMarked

@@ -1,12 +1,13 @@
 package io.rollcall.server.config;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -14,15 +15,17 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Parses the command line: {@code --config FILE}, and an option for each {@link Setting}. */
+/** Parses the command line, which accepts {@code --config FILE} and one option for each {@link Setting}. */
 public final class Arguments {
     private static final String CONFIG = "--config";
+    private static final int HELP_WIDTH = 100;
+    private static final int OPTION_COLUMN_WIDTH = 36;
 
     private Arguments() {}
 
     /**
-     * @return where the configuration is; empty if only help was requested, which is then printed
-     * @throws ConfigException if anything is wrong on the command line
+     * @return the source of the configuration, or empty if help or the version was requested and has been printed
+     * @throws ConfigException if the command line is invalid
      */
     public static Optional<ConfigSource> parse(String[] arguments) {
         CommandLine commandLine = new CommandLine(spec()).setOverwrittenOptionsAllowed(true);
@@ -41,12 +44,27 @@ public final class Arguments {
             Path file = parsed.matchedOptionValue(CONFIG, null);
             return Optional.of(new ConfigSource(file, options));
         } catch (UnmatchedArgumentException e) {
-            throw new ConfigException(e.getUnmatched().stream()
-                    .map(unknown -> unknown + ": unknown option" + NearestName.hint(unknown, optionNames()))
-                    .toList());
+            throw new ConfigException(describeUnknown(e.getUnmatched()));
         } catch (ParameterException e) {
             throw new ConfigException(List.of(e.getMessage()));
         }
+    }
+
+    private static List<String> describeUnknown(List<String> arguments) {
+        List<String> problems = new ArrayList<>();
+        boolean mayBeValue = false;
+        for (String argument : arguments) {
+            if (argument.startsWith("-")) {
+                String option = argument.split("=", 2)[0];
+                problems.add(option + ": unknown option" + NearestName.hint(option, optionNames()));
+            } else if (!mayBeValue) {
+                problems.add(argument + ": unexpected argument; options start with two dashes");
+            }
+            // The argument after an unknown option is probably that option's value, so do not report the argument as a
+            // separate error.
+            mayBeValue = argument.startsWith("-") && !argument.contains("=");
+        }
+        return problems;
     }
 
     private static CommandSpec spec() {
@@ -56,13 +74,26 @@ public final class Arguments {
                 .addOption(OptionSpec.builder(CONFIG)
                         .type(Path.class)
                         .converters(Arguments::path)
-                        .paramLabel("FILE")
-                        .description("A YAML file with the same names as keys; options override it.")
+                        .paramLabel("PATH")
+                        .description(
+                                "Path to a YAML configuration file. Its keys are the option names without the leading"
+                                        + " dashes. Command-line options override the file.")
                         .build())
                 .mixinStandardHelpOptions(true);
-        spec.usageMessage().description("Rollcall: a secured multi-tenant gateway for node discovery.");
-        for (Setting<?> setting : Setting.all()) {
-            spec.addOption(option(setting));
+        spec.usageMessage()
+                .customSynopsis("gateway [--config=PATH] [OPTIONS]")
+                .description(
+                        "Rollcall: a secure multi-tenant gateway for node discovery.",
+                        "Write a DURATION like 500ms, 30s, 5m, 1h or 30d, and a SIZE like 64KiB or 2GiB.",
+                        "")
+                .sortOptions(false)
+                .width(HELP_WIDTH)
+                .longOptionsMaxWidth(OPTION_COLUMN_WIDTH);
+        for (SettingGroup group : SettingGroup.values()) {
+            ArgGroupSpec.Builder section =
+                    ArgGroupSpec.builder().heading("%n" + group.title() + ":%n").validate(false);
+            group.settings().forEach(setting -> section.addArg(option(setting)));
+            spec.addArgGroup(section.build());
         }
         return spec;
     }
@@ -76,14 +107,15 @@ public final class Arguments {
     }
 
     private static OptionSpec option(Setting<?> setting) {
-        String initial = setting.initial();
-        String shown = initial == null || initial.isEmpty() ? "" : " Default: " + initial + ".";
+        String defaultValue = setting.defaultValue();
+        String defaultHint =
+                defaultValue == null ? " Required." : defaultValue.isEmpty() ? "" : " Default: " + defaultValue + ".";
         return OptionSpec.builder("--" + setting.name())
                 .type(String.class)
-                .paramLabel(setting.name().toUpperCase(Locale.ROOT))
+                .paramLabel(setting.valueLabel())
                 .arity(setting.isFlag() ? "0..1" : "1")
                 .fallbackValue(setting.isFlag() ? "true" : "")
-                .description(setting.help() + shown)
+                .description(setting.help() + defaultHint)
                 .build();
     }
 

@@ -10,37 +10,42 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A YAML file as a tree of keys, and the folder its paths are relative to. */
-record ConfigFile(ObjectNode root, Path folder) {
+/** A parsed YAML configuration file, and the base directory for relative paths in the file. */
+record ConfigFile(ObjectNode root, Path directory) {
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** Returns an empty file, whose paths are relative to the working directory. */
+    /**
+     * Returns an empty configuration, for use when the gateway is started without a configuration file. Relative paths
+     * are resolved against the working directory.
+     */
     static ConfigFile none() {
         return new ConfigFile(YAML.createObjectNode(), Path.of("").toAbsolutePath());
     }
 
-    /** @throws ConfigException if it cannot be read or is not YAML */
+    /** @throws ConfigException if the file cannot be read or is not a YAML mapping */
     static ConfigFile read(Path file) {
         try {
             JsonNode tree = YAML.readTree(new String(SmallFile.bytes(file), StandardCharsets.UTF_8));
             if (tree instanceof ObjectNode root) {
                 return new ConfigFile(root, file.toAbsolutePath().normalize().resolveSibling(""));
             }
-            throw problem(file, "expected 'key: value' lines");
+            throw problem(file, "expected a YAML mapping with lines of the form 'key: value'");
         } catch (JacksonException e) {
             throw problem(
                     file,
                     "line " + e.getLocation().getLineNr() + ", column "
-                            + e.getLocation().getColumnNr() + ": not valid YAML, or a key given twice");
+                            + e.getLocation().getColumnNr() + ": invalid YAML or duplicate key");
         } catch (IOException e) {
             throw new ConfigException(
-                    List.of(file + ": " + FileFailure.sentence("cannot be read", e, "does it exist?")), e);
+                    List.of(file + ": "
+                            + FileFailure.describe("cannot be read", e, "check that the file exists and is readable")),
+                    e);
         }
     }
 
-    private static ConfigException problem(Path file, String what) {
-        return new ConfigException(List.of(file + ": " + what));
+    private static ConfigException problem(Path file, String description) {
+        return new ConfigException(List.of(file + ": " + description));
     }
 }

@@ -14,20 +14,25 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link GatewayConfig} from a file and the command line, which takes precedence. Continues after a mistake, so
- * that all of them are reported together. Used by one thread, once.
+ * Builds a {@link GatewayConfig} from the configuration file and the command line. Command-line options take
+ * precedence. Parsing continues after an error, so that all errors are reported together. Each instance is used once,
+ * by a single thread.
  */
 public final class ConfigReader {
-    /** While a file is sorted, its lines are on the disk twice and the next file is being written. */
-    private static final int LEAST_AUDIT_FILES = 4;
+    /**
+     * The minimum ratio of audit-max-size to audit-file-size. Archiving a full audit file needs extra space, because
+     * its lines are briefly on disk twice: in the original file and in the per-namespace archives. Meanwhile, the next
+     * audit file is already being written.
+     */
+    private static final int MIN_AUDIT_FILES = 4;
 
     private static final String NAMESPACES = "namespaces";
     private static final String QUOTAS = "quotas";
 
     private final ConfigFile file;
     private final Map<String, String> options;
-    private final Problems problems = new Problems();
-    /** The values that could be read. */
+    private final ConfigErrors problems = new ConfigErrors();
+    /** The values that were parsed successfully. */
     private final Map<Setting<?>, Object> values = new HashMap<>();
 
     private ConfigReader(ConfigFile file, Map<String, String> options) {
@@ -36,19 +41,19 @@ public final class ConfigReader {
     }
 
     /**
-     * @param file the configuration file; null: none
-     * @param options the options of the command line, by the setting's name
-     * @throws ConfigException if anything is wrong; its message lists everything
+     * @param file the configuration file, or null if there is none
+     * @param options the command-line options, keyed by setting name
+     * @throws ConfigException if the configuration is invalid; the message lists all errors
      */
     public static GatewayConfig read(@Nullable Path file, Map<String, String> options) {
         return new ConfigReader(file == null ? ConfigFile.none() : ConfigFile.read(file), options).read();
     }
 
     private GatewayConfig read() {
-        Section.refuseUnknown(file.root(), "", union(Setting.names(), NAMESPACES), problems);
+        ConfigSection.rejectUnknownKeys(file.root(), "", union(Setting.names(), NAMESPACES), problems);
         Setting.all().forEach(this::read);
         fitConnectionsToOpenFiles();
-        checkTogether();
+        checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
         Settings settings = Settings.of(values);
         Map<NamespaceName, Settings> quotas = quotas(namespaces, settings.quotas());
@@ -56,78 +61,82 @@ public final class ConfigReader {
         return new GatewayConfig(settings, namespaces, quotas);
     }
 
-    /** Lowers the default to what the process can open. A configured value stays, and the start warns about it. */
+    /**
+     * Lowers the default value of max-connections to fit the open file limit of the process. A value that the user has
+     * set is never lowered; if it is too high, the gateway logs a warning at startup.
+     */
     private void fitConnectionsToOpenFiles() {
         Setting<Integer> setting = Setting.MAX_CONNECTIONS;
         boolean isDefault = !options.containsKey(setting.name()) && !file.root().has(setting.name());
-        long available = OpenFiles.most() - OpenFiles.RESERVED;
+        long available = OpenFiles.limit() - OpenFiles.RESERVED;
         if (isDefault && available > 0) {
-            values.computeIfPresent(setting, (same, initial) -> (int) Math.min((Integer) initial, available));
+            values.computeIfPresent(setting, (same, defaultValue) -> (int) Math.min((Integer) defaultValue, available));
         }
     }
 
-    /** Checks the settings against each other. */
-    private void checkTogether() {
-        where(Setting.AUDIT_FILE_SIZE, Setting.AUDIT_MAX_SIZE, (fileSize, maxSize) -> {
-            if (maxSize < LEAST_AUDIT_FILES * fileSize) {
-                problems.add("audit-max-size: " + maxSize + " bytes (expected: at least " + LEAST_AUDIT_FILES
-                        + " times audit-file-size, " + fileSize + " bytes)");
+    /** Checks the rules that a single setting's parser does not enforce, such as constraints between two settings. */
+    private void checkConstraints() {
+        checkIfParsed(Setting.AUDIT_FILE_SIZE, Setting.AUDIT_MAX_SIZE, (fileSize, maxSize) -> {
+            if (maxSize < MIN_AUDIT_FILES * fileSize) {
+                problems.add("audit-max-size: " + maxSize + " bytes (expected: at least " + MIN_AUDIT_FILES
+                        + " times audit-file-size, which is " + fileSize + " bytes)");
             }
         });
-        where(Setting.RESET_WINDOW, Setting.RESET_WINDOW, (window, same) -> {
+        checkIfParsed(Setting.RESET_WINDOW, Setting.RESET_WINDOW, (window, same) -> {
             if (!window.equals(window.truncatedTo(ChronoUnit.SECONDS))) {
                 problems.add("reset-window: " + Durations.format(window) + " (expected: whole seconds)");
             }
         });
-        where(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT, (interval, timeout) -> {
+        checkIfParsed(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT, (interval, timeout) -> {
             if (timeout.compareTo(interval) <= 0) {
-                problems.add("node-timeout: " + Durations.format(timeout) + " (expected: more than heartbeat-interval, "
-                        + Durations.format(interval) + ")");
+                problems.add("node-timeout: " + Durations.format(timeout)
+                        + " (expected: more than heartbeat-interval, which is " + Durations.format(interval) + ")");
             }
         });
         checkEtcd();
         checkPeers();
-        where(Setting.SUSPECT_AFTER, Setting.NODE_TIMEOUT, (said, timeout) -> {
-            if (said.filter(after -> after.compareTo(timeout) > 0).isPresent()) {
-                problems.add("suspect-after: " + Durations.format(said.get()) + " (expected: at most node-timeout, "
-                        + Durations.format(timeout) + ")");
+        checkIfParsed(Setting.SUSPECT_AFTER, Setting.NODE_TIMEOUT, (suspectAfter, timeout) -> {
+            if (suspectAfter.filter(after -> after.compareTo(timeout) > 0).isPresent()) {
+                problems.add("suspect-after: " + Durations.format(suspectAfter.get())
+                        + " (expected: at most node-timeout, which is " + Durations.format(timeout) + ")");
             }
         });
     }
 
     private void checkEtcd() {
-        where(Setting.STORE, Setting.ETCD_ENDPOINTS, (store, endpoints) -> {
+        checkIfParsed(Setting.STORE, Setting.ETCD_ENDPOINTS, (store, endpoints) -> {
             if (store.equals("etcd") && endpoints.isEmpty()) {
-                problems.add("etcd-endpoints: none (expected: host:port of etcd's members, as store is etcd)");
+                problems.add("etcd-endpoints: missing (store is etcd, so list the etcd members as host:port)");
             }
         });
-        where(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY, (certificate, key) -> {
+        checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY, (certificate, key) -> {
             if (certificate.isPresent() != key.isPresent()) {
-                problems.add("etcd-certificate, etcd-key: one of them (expected: both, or neither)");
+                problems.add("etcd-certificate, etcd-key: only one is set (set both or neither)");
             }
         });
-        where(Setting.DEV, Setting.ETCD_CA, (dev, ca) -> {
+        checkIfParsed(Setting.DEV, Setting.ETCD_CA, (dev, ca) -> {
             if (ca.isEmpty() && !dev && isOnEtcd()) {
-                problems.add("etcd-ca: none (expected: the CA of etcd's certificates; without TLS only with dev)");
+                problems.add("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)");
             }
         });
-        where(Setting.CLUSTER_LEASE, Setting.CLUSTER_LEASE, (lease, same) -> {
+        checkIfParsed(Setting.CLUSTER_LEASE_TTL, Setting.CLUSTER_LEASE_TTL, (lease, same) -> {
             if (!lease.equals(lease.truncatedTo(ChronoUnit.SECONDS))) {
-                problems.add("cluster-lease: " + Durations.format(lease) + " (expected: whole seconds)");
+                problems.add("cluster-lease-ttl: " + Durations.format(lease) + " (expected: whole seconds)");
             }
         });
     }
 
     private void checkPeers() {
-        where(Setting.PEER_PORT, Setting.STORE, (port, store) -> {
+        checkIfParsed(Setting.PEER_PORT, Setting.STORE, (port, store) -> {
             if (port.isPresent() && !store.equals("etcd")) {
-                problems.add("peer-port: " + port.get() + " (expected: none, as store is " + store + ")");
+                problems.add(
+                        "peer-port: " + port.get() + " (allowed only if store is etcd, but store is " + store + ")");
             }
         });
         for (Setting<Optional<Path>> file : List.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA)) {
-            where(Setting.PEER_PORT, file, (port, path) -> {
+            checkIfParsed(Setting.PEER_PORT, file, (port, path) -> {
                 if (port.isPresent() && path.isEmpty()) {
-                    problems.add(file + ": none (expected: a file, as there is a peer-port)");
+                    problems.add(file + ": missing (required if peer-port is set)");
                 }
             });
         }
@@ -137,8 +146,8 @@ public final class ConfigReader {
         return "etcd".equals(values.get(Setting.STORE));
     }
 
-    /** Checks two settings that could be read. */
-    private <A, B> void where(Setting<A> first, Setting<B> second, BiConsumer<A, B> check) {
+    /** Runs the check only if both settings were parsed successfully. */
+    private <A, B> void checkIfParsed(Setting<A> first, Setting<B> second, BiConsumer<A, B> check) {
         if (values.containsKey(first) && values.containsKey(second)) {
             Settings read = Settings.of(values);
             check.accept(read.get(first), read.get(second));
@@ -149,7 +158,8 @@ public final class ConfigReader {
         List<NamespaceConfig> found = new ArrayList<>();
         JsonNode tree = file.root().path(NAMESPACES);
         if (!tree.isObject()) {
-            problems.add("namespaces: none (expected: names, each with trust-bundle, jwks and issuer; or {} for none)");
+            problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
+                    + " issuer; use {} for no namespaces)");
         }
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
             namespace(entry.getKey(), entry.getValue()).ifPresent(found::add);
@@ -158,8 +168,9 @@ public final class ConfigReader {
     }
 
     private Optional<NamespaceConfig> namespace(String name, JsonNode tree) {
-        Section keys = new Section(tree, NAMESPACES + "." + name + ".", file.folder(), problems);
-        var unused = keys.get(QUOTAS); // so that the key is known; the quotas are read later
+        ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
+        // Read the "quotas" key so that it is not reported as unknown. Its content is parsed later, in quotas().
+        var unused = keys.get(QUOTAS);
         try {
             return new NamespaceReader(keys).read(name);
         } catch (IllegalArgumentException e) {
@@ -168,56 +179,59 @@ public final class ConfigReader {
         }
     }
 
-    private Map<NamespaceName, Settings> quotas(List<NamespaceConfig> namespaces, Settings usual) {
+    private Map<NamespaceName, Settings> quotas(List<NamespaceConfig> namespaces, Settings defaults) {
         Map<NamespaceName, Settings> found = new TreeMap<>();
         for (NamespaceConfig namespace : namespaces) {
-            String where = NAMESPACES + "." + namespace.name() + "." + QUOTAS + ".";
-            JsonNode own =
+            String keyPrefix = NAMESPACES + "." + namespace.name() + "." + QUOTAS + ".";
+            JsonNode overrides =
                     file.root().path(NAMESPACES).path(namespace.name().value()).path(QUOTAS);
-            Section.refuseUnknown(
-                    own,
-                    where,
+            ConfigSection.rejectUnknownKeys(
+                    overrides,
+                    keyPrefix,
                     Setting.quotas().stream().<String>map(Setting::quotaKey).toList(),
                     problems);
-            Settings quotas = usual;
+            Settings quotas = defaults;
             for (Setting<?> quota : Setting.quotas()) {
-                quotas = withOwn(quotas, quota, own, where);
+                quotas = withOverride(quotas, quota, overrides, keyPrefix);
             }
             found.put(namespace.name(), quotas);
         }
         return found;
     }
 
-    private Settings withOwn(Settings usual, Setting<?> quota, JsonNode own, String where) {
-        JsonNode said = own.path(quota.quotaKey());
-        if (said.isMissingNode()) {
-            return usual;
+    private Settings withOverride(Settings defaults, Setting<?> quota, JsonNode overrides, String keyPrefix) {
+        JsonNode value = overrides.path(quota.quotaKey());
+        if (value.isMissingNode()) {
+            return defaults;
         }
         try {
-            return usual.withText(quota, said.asText());
+            return defaults.withText(quota, value.asText());
         } catch (IllegalArgumentException e) {
-            problems.add(where + quota.quotaKey() + ": '" + said.asText() + "' (" + e.getMessage() + ")");
-            return usual;
+            problems.add(keyPrefix + quota.quotaKey() + ": '" + value.asText() + "' (" + e.getMessage() + ")");
+            return defaults;
         }
     }
 
-    /** Reads a setting. A path in the file is relative to the file; any other to the working directory. */
+    /**
+     * Parses one setting. A relative path in the configuration file is resolved against that file's directory. A
+     * relative path on the command line or in a default value is resolved against the working directory.
+     */
     private void read(Setting<?> setting) {
         String option = options.get(setting.name());
         JsonNode key = file.root().path(setting.name());
         if (key.isContainerNode()) {
-            problems.add(setting.name() + ": expected one value");
+            problems.add(setting.name() + ": expected a single value, not a list or map");
             return;
         }
         boolean isInFile = option == null && !key.isMissingNode();
-        String text = isInFile ? key.asText() : option != null ? option : setting.initial();
+        String text = isInFile ? key.asText() : option != null ? option : setting.defaultValue();
         if (text == null) {
             problems.add(setting.name() + ": missing (" + setting.help() + ")");
             return;
         }
         try {
-            Path folder = isInFile ? file.folder() : Path.of("").toAbsolutePath();
-            values.put(setting, setting.parse(text, folder));
+            Path directory = isInFile ? file.directory() : Path.of("").toAbsolutePath();
+            values.put(setting, setting.parse(text, directory));
         } catch (IllegalArgumentException e) {
             problems.add(setting.name() + ": '" + text + "' (" + e.getMessage() + ")");
         }

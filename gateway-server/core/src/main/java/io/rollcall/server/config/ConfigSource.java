@@ -5,18 +5,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The source of the configuration, so that it can be read again: a file, which may change, and the command line, which
- * does not change and takes precedence.
+ * The source of the configuration, kept so that the configuration can be reloaded. The file may change at runtime. The
+ * command-line options are fixed and take precedence.
  *
- * @param file null: none
- * @param options by the setting's name
+ * @param file the configuration file, or null if there is none
+ * @param options the command-line options, keyed by setting name
  */
 public record ConfigSource(@Nullable Path file, Map<String, String> options) {
     public ConfigSource {
         options = Map.copyOf(options);
     }
 
-    /** @throws ConfigException if anything is wrong; its message lists everything */
+    /** @throws ConfigException if the configuration is invalid; the message lists all errors */
     public GatewayConfig read() {
         return ConfigReader.read(file, options);
     }

@@ -6,17 +6,19 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 250ms}, {@code 4s}, {@code 5m}, {@code 1h}, {@code 30d}, {@code 1.5s}. */
+/**
+ * Parses and formats durations such as {@code 250ms}, {@code 4s}, {@code 5m}, {@code 1h}, {@code 30d} and {@code 1.5s}.
+ */
 final class Durations {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m|h|d)");
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m|h|d)");
     private static final Map<String, Long> MILLIS =
             Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
     private Durations() {}
 
-    /** @throws IllegalArgumentException if it is written otherwise; the message says what was expected */
+    /** @throws IllegalArgumentException if the text is not a duration; the message describes the expected format */
     static Duration parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("expected a duration such as 4s, 5m or 30d");
         }

@@ -8,20 +8,24 @@ public final class FileFailure {
     private FileFailure() {}
 
     /**
-     * Returns what happened, why, and what to do. Exhausted file descriptors have a remedy of their own.
+     * Returns an error message that states what failed, why it failed and how to fix it.
      *
-     * @param what such as "cannot be read"
-     * @param remedy for any other reason
+     * @param failure the failure, such as "cannot be read"
+     * @param remedy the remedy to suggest. It is replaced with {@link OpenFiles#REMEDY} if the process has run out of
+     *     file descriptors.
      */
-    public static String sentence(String what, IOException e, String remedy) {
-        return OpenFiles.ranOut(e)
-                ? what + " (" + OpenFiles.RAN_OUT + "); " + OpenFiles.REMEDY
-                : what + " (" + why(e) + "); " + remedy;
+    public static String describe(String failure, IOException e, String remedy) {
+        return OpenFiles.causedByExhaustion(e)
+                ? failure + " (" + OpenFiles.EXHAUSTED_MESSAGE + "); " + OpenFiles.REMEDY
+                : failure + " (" + reason(e) + "); " + remedy;
     }
 
-    /** The message of a {@link FileSystemException} is often the file's name alone. */
-    private static String why(IOException e) {
-        String reason = e instanceof FileSystemException about ? about.getReason() : e.getMessage();
+    /**
+     * Returns the cause of the failure. For a {@link FileSystemException}, this method uses {@code getReason()},
+     * because {@code getMessage()} often returns only the file name.
+     */
+    private static String reason(IOException e) {
+        String reason = e instanceof FileSystemException fileError ? fileError.getReason() : e.getMessage();
         return reason == null ? e.getClass().getSimpleName() : reason;
     }
 }

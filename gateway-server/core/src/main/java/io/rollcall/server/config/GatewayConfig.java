@@ -9,8 +9,8 @@ import java.util.function.Function;
 /**
  * The complete configuration of a gateway.
  *
- * @param settings of the gateway as a whole
- * @param quotas of each namespace
+ * @param settings the gateway-wide settings
+ * @param quotas the quotas of each namespace
  */
 public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> quotas) {
     public GatewayConfig {
@@ -18,41 +18,44 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
         quotas = Map.copyOf(quotas);
     }
 
-    /** The value of a setting of the gateway as a whole. */
+    /** Returns the value of a gateway-wide setting. */
     public <T> T get(Setting<T> setting) {
         return settings.get(setting);
     }
 
-    /** Whether the registry outlives the process. */
+    /** Returns whether the registry survives a restart. */
     public boolean isDurable() {
         return !get(Setting.STORE).equals("memory");
     }
 
-    /** Whether the registry is in this gateway's data directory. */
+    /** Returns whether the registry is stored in this gateway's data directory. */
     public boolean isEmbedded() {
         return get(Setting.STORE).equals("sqlite");
     }
 
-    /** Whether the registry is in an etcd that several gateways may share. */
+    /** Returns whether the registry is stored in etcd, where several gateways can share it. */
     public boolean isShared() {
         return get(Setting.STORE).equals("etcd");
     }
 
-    /** What certificates and tokens must look like. */
+    /** Returns the rules for validating certificates and tokens. */
     public IdentityConfig identity() {
         return new IdentityConfig(settings, namespaces);
     }
 
     /**
-     * Returns what gateways on one etcd must have in common, by the setting's name; of namespaces and quotas a hash.
+     * Returns the settings that must be the same on all gateways in a gateway cluster, as a map from each setting's
+     * name to its active value. Namespace names and quotas are represented by hashes. Call this method on the
+     * configuration that the gateway started with, because that configuration supplies the settings that cannot be
+     * reloaded.
      *
-     * @param reloaded what a gateway that started with this one has read last
+     * @param reloaded the most recently loaded configuration, which supplies the values of reloadable settings
      */
-    public Map<String, String> common(GatewayConfig reloaded) {
+    public Map<String, String> clusterWideSettings(GatewayConfig reloaded) {
         Map<String, String> common = new TreeMap<>();
         for (Setting<?> setting : Setting.all()) {
-            if (setting.isCommon()) {
-                common.put(setting.name(), String.valueOf((setting.isLive() ? reloaded : this).get(setting)));
+            if (setting.isClusterWide()) {
+                common.put(setting.name(), String.valueOf((setting.isReloadable() ? reloaded : this).get(setting)));
             } else if (setting.isQuota()) {
                 common.put(setting.name(), reloaded.hash(quotas -> quotas.get(setting)));
             }
@@ -61,19 +64,25 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
         return common;
     }
 
-    /** Returns a hash of the namespaces' names, each with a value of its quotas. */
+    /**
+     * Returns a single hash that covers all namespaces. The hash includes each namespace's name, and the result of
+     * applying the given function to that namespace's quotas.
+     */
     private String hash(Function<Settings, ?> value) {
         return Integer.toHexString(quotas.entrySet().stream()
-                .map(of -> of.getKey() + " " + value.apply(of.getValue()))
+                .map(entry -> entry.getKey() + " " + value.apply(entry.getValue()))
                 .sorted()
                 .toList()
                 .hashCode());
     }
 
-    /** The names of the settings that differ in {@code changed} but take effect only after a restart. */
-    public List<String> whatNeedsARestart(GatewayConfig changed) {
+    /**
+     * Returns the names of the settings that have a different value in {@code changed} but cannot be applied without a
+     * restart.
+     */
+    public List<String> settingsRequiringRestart(GatewayConfig changed) {
         return Setting.all().stream()
-                .filter(setting -> !setting.isLive() && !settings.isSame(setting, changed.settings))
+                .filter(setting -> !setting.isReloadable() && !settings.isSame(setting, changed.settings))
                 .<String>map(Setting::name)
                 .toList();
     }

@@ -3,27 +3,30 @@ package io.rollcall.server.config;
 import java.util.List;
 
 /**
- * The rules for certificates and tokens: those for all namespaces, and each namespace's own.
+ * The rules for validating certificates and tokens, both gateway-wide and for each namespace.
  *
- * @param settings of the gateway as a whole
+ * @param settings the gateway-wide settings
  */
 public record IdentityConfig(Settings settings, List<NamespaceConfig> namespaces) {
     public IdentityConfig {
         namespaces = List.copyOf(namespaces);
     }
 
-    /** The value of a rule for all namespaces. */
+    /** Returns the value of a gateway-wide setting. */
     public <T> T get(Setting<T> setting) {
         return settings.get(setting);
     }
 
-    /** The same rules for these namespaces. */
+    /** Returns a copy with the same gateway-wide settings and the given namespaces. */
     public IdentityConfig withNamespaces(List<NamespaceConfig> others) {
         return new IdentityConfig(settings, others);
     }
 
-    /** Whether the rules for all namespaces are the same in both. */
-    public boolean isSameForAll(IdentityConfig other) {
-        return settings.isSame(Setting.Change.TRUST, other.settings);
+    /**
+     * Returns whether this configuration and {@code other} agree on every gateway-wide setting that affects certificate
+     * or token validation.
+     */
+    public boolean hasSameTrustSettings(IdentityConfig other) {
+        return settings.isSame(Setting.ReloadMode.TRUST, other.settings);
     }
 }

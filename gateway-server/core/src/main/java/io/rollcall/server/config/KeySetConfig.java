@@ -7,41 +7,46 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where the keys of one namespace's tokens are.
+ * The source of a namespace's token signing keys.
  *
- * @param address a {@code file:} or {@code https:} address of a JWK set (RFC 7517 §5)
- * @param authorities PEM file with the CAs that may vouch for the https address's server; empty: those of the JVM
- * @param rsaAlgorithm of RSA keys that name none, one of {@link #RSA_ALGORITHMS}
+ * @param address the {@code file:} or {@code https:} URI of a JWK set (RFC 7517 §5)
+ * @param authorities a PEM file with the CA certificates used to verify the HTTPS server, or empty to use the JVM's
+ *     trust store
+ * @param rsaAlgorithm the algorithm for RSA keys without an {@code alg} parameter; one of {@link #RSA_ALGORITHMS}
  */
 public record KeySetConfig(URI address, Optional<Path> authorities, String rsaAlgorithm) {
-    /** The algorithm that most issuers use whose RSA keys name none. */
-    public static final String USUAL_RSA_ALGORITHM = "RS256";
+    /** The algorithm that most issuers use when their RSA keys do not specify one. */
+    public static final String DEFAULT_RSA_ALGORITHM = "RS256";
 
-    /** RFC 7518 §3.3, §3.5. */
+    /** The RSA signature algorithms of RFC 7518 §3.3 and §3.5. */
     public static final List<String> RSA_ALGORITHMS = List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
 
     private static final String HTTPS = "https";
 
     public KeySetConfig {
         if (!RSA_ALGORITHMS.contains(rsaAlgorithm)) {
-            throw new IllegalArgumentException("'" + rsaAlgorithm + "' (expected one of " + RSA_ALGORITHMS + ")");
+            throw new IllegalArgumentException(
+                    "unsupported RSA algorithm '" + rsaAlgorithm + "' (expected one of " + RSA_ALGORITHMS + ")");
         }
         if (authorities.isPresent() && !HTTPS.equals(address.getScheme())) {
-            throw new IllegalArgumentException("CAs vouch for an https address, not for a file");
+            throw new IllegalArgumentException("a CA file is allowed only if the key set has an https URL");
         }
     }
 
-    /** Returns a key set at an address, with defaults otherwise. */
+    /** Returns the configuration of the key set at the given URI, with default options. */
     public static KeySetConfig at(URI address) {
-        return new KeySetConfig(address, Optional.empty(), USUAL_RSA_ALGORITHM);
+        return new KeySetConfig(address, Optional.empty(), DEFAULT_RSA_ALGORITHM);
     }
 
-    /** Whether it is fetched over https; otherwise it is a file. */
+    /** Returns whether the key set is fetched over HTTPS rather than read from a file. */
     public boolean isFetched() {
         return HTTPS.equals(address.getScheme());
     }
 
-    /** The files that the key set is read from, or needed to fetch it. */
+    /**
+     * Returns the local files that this configuration refers to. For a local key set, returns the key set file. For a
+     * key set that is fetched over HTTPS, returns the CA file, if one is configured.
+     */
     Stream<Path> files() {
         return isFetched() ? authorities.stream() : Stream.of(Path.of(address));
     }

@@ -6,24 +6,28 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Makes a {@link NamespaceConfig} from one namespace's keys. Used by one thread, once. */
+/**
+ * Builds a {@link NamespaceConfig} from one namespace's section of the configuration file. Each instance is used once,
+ * by a single thread.
+ */
 final class NamespaceReader {
     private static final String ISSUER = "issuer";
     private static final String JWKS = "jwks";
-    private static final String MESH_CREDENTIALS = "mesh-credentials";
+    private static final String DISCOVERY_CREDENTIALS = "discovery-credentials";
     private static final String BOTH = "both";
     private static final String CERTIFICATE = "certificate";
 
-    private final Section keys;
+    private final ConfigSection keys;
 
-    NamespaceReader(Section keys) {
+    NamespaceReader(ConfigSection keys) {
         this.keys = keys;
     }
 
     /**
-     * Reads a namespace; empty if its keys have mistakes, all of which have been reported.
+     * Parses the namespace's section and reports every invalid configuration key. Returns empty if a required value is
+     * missing or invalid.
      *
-     * @throws IllegalArgumentException if its name is not valid
+     * @throws IllegalArgumentException if the namespace name is invalid
      */
     Optional<NamespaceConfig> read(String name) {
         Optional<Path> bundle = keys.file("trust-bundle");
@@ -31,39 +35,45 @@ final class NamespaceReader {
         Optional<Path> crl = keys.optionalFile("crl");
         JsonNode binding = keys.get("require-token-binding");
         if (!binding.isMissingNode() && !binding.isBoolean()) {
-            keys.complain("require-token-binding", binding.asText(), "expected true or false");
+            keys.reportError("require-token-binding", binding.asText(), "expected true or false");
         }
         boolean requireBinding = binding.asBoolean(true);
-        boolean mayLackIssuer = !keys.has(ISSUER) && !requireBinding;
-        Optional<String> issuer = mayLackIssuer ? Optional.empty() : keys.required(ISSUER);
-        String ofMesh = keys.get(MESH_CREDENTIALS).asText(BOTH);
-        if (!ofMesh.equals(BOTH) && !ofMesh.equals(CERTIFICATE)) {
-            keys.complain(MESH_CREDENTIALS, ofMesh, "expected " + BOTH + " or " + CERTIFICATE);
+        boolean isIssuerOmitted = !keys.has(ISSUER) && !requireBinding;
+        Optional<String> issuer = isIssuerOmitted ? Optional.empty() : keys.required(ISSUER);
+        String discoveryCredentials = keys.get(DISCOVERY_CREDENTIALS).asText(BOTH);
+        if (!discoveryCredentials.equals(BOTH) && !discoveryCredentials.equals(CERTIFICATE)) {
+            keys.reportError(DISCOVERY_CREDENTIALS, discoveryCredentials, "expected " + BOTH + " or " + CERTIFICATE);
         }
-        keys.refuseOthers();
+        keys.rejectUnknownKeys();
         NamespaceName valid = new NamespaceName(name);
-        if (bundle.isEmpty() || jwks.isEmpty() || (issuer.isEmpty() && !mayLackIssuer)) {
+        if (bundle.isEmpty() || jwks.isEmpty() || (issuer.isEmpty() && !isIssuerOmitted)) {
             return Optional.empty();
         }
         return Optional.of(new NamespaceConfig(
-                valid, bundle.get(), crl, jwks.get(), issuer, requireBinding, ofMesh.equals(CERTIFICATE)));
+                valid,
+                bundle.get(),
+                crl,
+                jwks.get(),
+                issuer,
+                requireBinding,
+                discoveryCredentials.equals(CERTIFICATE)));
     }
 
     private Optional<KeySetConfig> keySet() {
         Optional<URI> address = keys.required(JWKS).flatMap(this::address);
         Optional<Path> authorities = keys.optionalFile("jwks-ca");
-        String ofRsa = keys.get("jwks-rsa-algorithm").asText(KeySetConfig.USUAL_RSA_ALGORITHM);
+        String rsaAlgorithm = keys.get("jwks-rsa-algorithm").asText(KeySetConfig.DEFAULT_RSA_ALGORITHM);
         if (authorities.isPresent()
                 && address.isPresent()
                 && !"https".equals(address.get().getScheme())) {
-            keys.complain("jwks-ca", keys.get("jwks-ca").asText(), "expected only where jwks is an https address");
+            keys.reportError("jwks-ca", keys.get("jwks-ca").asText(), "allowed only if jwks is an https URL");
             return Optional.empty();
         }
-        if (!KeySetConfig.RSA_ALGORITHMS.contains(ofRsa)) {
-            keys.complain("jwks-rsa-algorithm", ofRsa, "expected one of " + KeySetConfig.RSA_ALGORITHMS);
+        if (!KeySetConfig.RSA_ALGORITHMS.contains(rsaAlgorithm)) {
+            keys.reportError("jwks-rsa-algorithm", rsaAlgorithm, "expected one of " + KeySetConfig.RSA_ALGORITHMS);
             return Optional.empty();
         }
-        return address.map(known -> new KeySetConfig(known, authorities, ofRsa));
+        return address.map(uri -> new KeySetConfig(uri, authorities, rsaAlgorithm));
     }
 
     private Optional<URI> address(String value) {
@@ -76,10 +86,10 @@ final class NamespaceReader {
                 return Optional.of(address);
             }
         } catch (IllegalArgumentException e) {
-            keys.complain(JWKS, value, "expected a file or an https address: " + e.getMessage());
+            keys.reportError(JWKS, value, "expected a file or an https URL: " + e.getMessage());
             return Optional.empty();
         }
-        keys.complain(JWKS, value, "expected a file or an https address");
+        keys.reportError(JWKS, value, "expected a file or an https URL");
         return Optional.empty();
     }
 }

@@ -6,47 +6,54 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A native library (JNI) that a dependency unpacks from its jar into the JVM's directory for temporary files and loads
- * from there. Explains what to do if that fails.
+ * A native (JNI) library that is bundled in a dependency's jar. The dependency extracts the library into the JVM's
+ * temporary directory and loads it from there. This class builds an actionable error message if loading fails.
  *
- * @param name the library and its purpose
- * @param switches the library's own system properties that decide where it is unpacked and searched
+ * @param name the name and purpose of the library, as shown to operators
+ * @param properties the system properties that control where the library is extracted and searched for
  */
-public record NativeLibrary(String name, List<String> switches) {
+public record NativeLibrary(String name, List<String> properties) {
     private static final String DIRECTORY = "java.io.tmpdir";
-    private static final int DEEPEST_CAUSE = 8;
+    private static final int MAX_CAUSE_DEPTH = 8;
 
     public NativeLibrary {
-        switches = List.copyOf(switches);
+        properties = List.copyOf(properties);
     }
 
-    /** Returns an exception whose message says why, and what to do. */
+    /** Returns an exception whose message gives the cause of the loading failure and a remedy. */
     public IOException failure(Throwable thrown) {
         return new IOException(
-                "the native library of " + name + " cannot be loaded (" + why(reason(thrown))
-                        + "). It is unpacked into the JVM's directory for temporary files, "
+                "the native library of " + name + " cannot be loaded (" + describe(rootCause(thrown))
+                        + "). The library is extracted into the JVM's temporary directory, "
                         + System.getProperty(DIRECTORY)
-                        + " (" + DIRECTORY
-                        + "), which must exist, be writable and not be mounted with noexec; name another"
-                        + " with -D" + DIRECTORY + "=DIR (in JAVA_OPTS of scripts/run)" + given(),
+                        + ", which must exist, be writable and not be mounted with noexec. To use another directory,"
+                        + " pass -D" + DIRECTORY + "=DIR to the JVM (with scripts/run, add it to JAVA_OPTS)"
+                        + propertyHint(),
                 thrown);
     }
 
-    /** The switches that were set for this JVM: one of them may be wrong. */
-    private String given() {
-        List<String> given = switches.stream()
+    /**
+     * Returns a suffix for the error message, listing which of the {@link #properties} are currently set. A wrong value
+     * in one of these system properties may have caused the loading failure.
+     */
+    private String propertyHint() {
+        List<String> options = properties.stream()
                 .filter(name -> System.getProperty(name) != null)
                 .map(name -> "-D" + name + "=" + System.getProperty(name))
                 .toList();
-        return given.isEmpty()
+        return options.isEmpty()
                 ? ""
-                : ". Also check what this JVM was given for this library: " + String.join(" ", given);
+                : ". Also check these JVM options, which affect this library: " + String.join(" ", options);
     }
 
-    /** A loader that tries several names and directories reports the first failure first. */
-    private static Throwable reason(Throwable thrown) {
+    /**
+     * Returns the root cause of a loading failure. Some library loaders try several locations and attach each failure
+     * as a suppressed exception. Therefore, if an exception has no cause, this method follows its first suppressed
+     * exception instead.
+     */
+    private static Throwable rootCause(Throwable thrown) {
         Throwable reason = thrown;
-        for (int depth = 0; depth < DEEPEST_CAUSE; depth++) {
+        for (int depth = 0; depth < MAX_CAUSE_DEPTH; depth++) {
             Throwable next = next(reason);
             if (next == null) {
                 break;
@@ -63,7 +70,7 @@ public record NativeLibrary(String name, List<String> switches) {
         return thrown.getSuppressed().length == 0 ? null : thrown.getSuppressed()[0];
     }
 
-    private static String why(Throwable reason) {
+    private static String describe(Throwable reason) {
         String message = reason instanceof FileSystemException ? reason.toString() : reason.getMessage();
         return (message == null ? reason.toString() : message).replaceAll("[\\r\\n]+", " | ");
     }

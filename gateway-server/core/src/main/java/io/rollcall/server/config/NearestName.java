@@ -5,24 +5,28 @@ import java.util.Comparator;
 import java.util.Optional;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 
-/** Suggests the name that was probably meant. */
+/**
+ * Suggests a correction for an unknown option or configuration key. The suggestion is the new name if the setting was
+ * renamed, and otherwise the valid name with the closest spelling.
+ */
 final class NearestName {
-    private static final int FARTHEST = 4;
+    private static final int MAX_EDIT_DISTANCE = 4;
 
     private NearestName() {}
 
-    /** A sentence's end such as {@code "; did you mean 'port'?"}, or nothing where no name is near. */
-    static String hint(String written, Collection<String> names) {
-        return find(written, names)
-                .map(name -> "; did you mean '" + name + "'?")
+    /** Returns a message suffix such as {@code "; did you mean 'port'?"}, or an empty string if no name is similar. */
+    static String hint(String input, Collection<String> names) {
+        return RenamedSettings.replacement(input, names)
+                .map(name -> "; it was renamed to '" + name + "'")
+                .or(() -> find(input, names).map(name -> "; did you mean '" + name + "'?"))
                 .orElse("");
     }
 
-    private static Optional<String> find(String written, Collection<String> names) {
+    private static Optional<String> find(String input, Collection<String> names) {
         LevenshteinDistance distance = LevenshteinDistance.getDefaultInstance();
         return names.stream()
-                .filter(name -> distance.apply(written, name) <= FARTHEST)
-                .min(Comparator.comparing((String name) -> distance.apply(written, name))
+                .filter(name -> distance.apply(input, name) <= MAX_EDIT_DISTANCE)
+                .min(Comparator.comparing((String name) -> distance.apply(input, name))
                         .thenComparing(Comparator.naturalOrder()));
     }
 }

@@ -9,48 +9,58 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The process's file descriptors: their limit, and whether they are exhausted (EMFILE, ENFILE). */
+/** Reports the file descriptor limit of the process and detects when descriptors are exhausted (EMFILE, ENFILE). */
 public final class OpenFiles {
-    /** The problem, and what to do. */
-    public static final String RAN_OUT = "too many files are open in this process";
+    /** The text used in alarms and error messages when the process has run out of file descriptors. */
+    public static final String EXHAUSTED_MESSAGE = "too many files are open in this process";
 
     public static final String REMEDY =
-            "raise its hard limit of open files (ulimit -Hn, LimitNOFILE), or lower max-connections";
+            "raise the hard limit on open files (ulimit -Hn, LimitNOFILE), or lower max-connections";
 
-    /** The descriptors that the gateway needs for itself: jars, store, audit log and event loops (about 160), and the console. */
+    /**
+     * The number of file descriptors reserved for purposes other than node connections. About 160 are needed for jars,
+     * the store, the audit log and event loops. The rest are left for the console.
+     */
     public static final int RESERVED = 500;
 
-    private static final String MESSAGE = "Too many open files"; // of both, in an untranslated strerror(3)
-    private static final Path ALWAYS_THERE = Path.of("/dev/null");
+    private static final String MESSAGE = "Too many open files"; // the English strerror(3) text of EMFILE and ENFILE
+    private static final Path DEV_NULL = Path.of("/dev/null");
 
     private OpenFiles() {}
 
-    /** The limit (RLIMIT_NOFILE), which the JVM has raised to the hard limit; the largest long if there is none. */
-    public static long most() {
+    /**
+     * Returns the maximum number of open files for this process (RLIMIT_NOFILE), or {@link Long#MAX_VALUE} if the
+     * platform has no such limit. The JVM raises the soft limit to the hard limit at startup.
+     */
+    public static long limit() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
     }
 
-    /** How many are open; {@link #most()} if none is left for counting them. */
+    /**
+     * Returns the number of open file descriptors. If all descriptors are in use, they cannot be counted, and
+     * {@link #limit()} is returned.
+     */
     public static long count() {
         try {
             return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                     ? system.getOpenFileDescriptorCount()
                     : 0;
         } catch (InternalError e) {
-            return most(); // counting opens a directory
+            return limit(); // Counting requires a free descriptor, so a failure suggests that all are in use.
         }
     }
 
-    /** Whether exhausted file descriptors caused what was thrown. */
-    public static boolean ranOut(@Nullable Throwable thrown) {
-        // The message may be in another language, or not name the cause.
-        return isSaidBy(thrown) || (isFailedAccess(thrown) && noneIsLeft());
+    /** Returns whether {@code thrown} was caused by exhausted file descriptors. */
+    public static boolean causedByExhaustion(@Nullable Throwable thrown) {
+        // The exception message may be localized or omit the cause, so after an I/O error also test whether a file can
+        // be opened now.
+        return isReportedBy(thrown) || (isFailedAccess(thrown) && areExhausted());
     }
 
-    /** Whether the message of what was thrown, or of a cause of it, says so. */
-    public static boolean isSaidBy(@Nullable Throwable thrown) {
+    /** Returns whether the message of {@code thrown}, or of any of its causes, reports too many open files. */
+    public static boolean isReportedBy(@Nullable Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (String.valueOf(cause.getMessage()).contains(MESSAGE)) {
                 return true;
@@ -68,13 +78,13 @@ public final class OpenFiles {
         return false;
     }
 
-    /** Whether not even a device can be opened now. */
-    public static boolean noneIsLeft() {
-        if (!Files.exists(ALWAYS_THERE)) {
+    /** Returns whether descriptors are exhausted now, which is tested by opening {@code /dev/null}. */
+    public static boolean areExhausted() {
+        if (!Files.exists(DEV_NULL)) {
             return false;
         }
         try {
-            Files.newInputStream(ALWAYS_THERE).close();
+            Files.newInputStream(DEV_NULL).close();
             return false;
         } catch (IOException e) {
             return true;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files and directories that only their owner may read: modes 0600 and 0700 from creation on, regardless of the umask.
- * On file systems without such modes they get the file system's defaults.
+ * Creates files and directories that only their owner can access. They have mode 0600 or 0700 from the moment of
+ * creation, regardless of the umask. File systems without POSIX permissions use their own defaults.
  */
 public final class OwnerOnly {
     private static final Logger log = LoggerFactory.getLogger(OwnerOnly.class);
@@ -32,17 +32,17 @@ public final class OwnerOnly {
 
     private OwnerOnly() {}
 
-    /** The attributes for creating a file. */
+    /** Returns the attributes for creating a file with mode 0600. */
     public static FileAttribute<?>[] file() {
         return mode("rw-------");
     }
 
-    /** Creates an empty file if it does not exist. */
+    /** Creates an empty file, or restricts the permissions of the file if it already exists. */
     public static void createFile(Path file) throws IOException {
         try {
             Files.createFile(file, file());
         } catch (FileAlreadyExistsException e) {
-            tighten(file);
+            restrict(file);
         }
     }
 
@@ -51,9 +51,9 @@ public final class OwnerOnly {
         if (Files.isDirectory(directory)) {
             return;
         }
-        Path above = directory.toAbsolutePath().getParent();
-        if (above != null) {
-            Files.createDirectories(above);
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null) {
+            Files.createDirectories(parent);
         }
         Files.createDirectories(directory, mode("rwx------"));
     }
@@ -64,34 +64,41 @@ public final class OwnerOnly {
                 : new FileAttribute<?>[0];
     }
 
-    /** Removes permissions of others that an earlier version, or a copy, left on a file; warns if it cannot. */
-    public static void tighten(Path file) throws IOException {
+    /**
+     * Removes all group and other permissions from a file. The file may have such permissions if it was copied, or
+     * created by an earlier gateway version. Logs a warning if the permissions cannot be changed.
+     */
+    public static void restrict(Path file) throws IOException {
         Set<PosixFilePermission> others = permissionsOfOthers(file);
         if (others.isEmpty()) {
             return;
         }
         Set<PosixFilePermission> before = Files.getPosixFilePermissions(file);
-        Set<PosixFilePermission> left = EnumSet.copyOf(before);
-        left.removeAll(OTHERS);
+        Set<PosixFilePermission> remaining = EnumSet.copyOf(before);
+        remaining.removeAll(OTHERS);
         try {
-            Files.setPosixFilePermissions(file, left);
+            Files.setPosixFilePermissions(file, remaining);
             log.info("{} is now accessible only to its owner (was {})", file, PosixFilePermissions.toString(before));
         } catch (IOException e) {
-            log.warn("{} is open to others; run 'chmod go= {}' as its owner", file, file, e);
+            log.warn("{} is accessible to other users; run 'chmod go= {}' as the file's owner", file, file, e);
         }
     }
 
-    /** If others than its owner may read or write the file, returns a sentence that names it and what to do. */
-    public static Optional<String> exposure(Path file) {
+    /**
+     * Returns a warning if users other than the file's owner have permissions on the file, and empty otherwise. The
+     * warning includes a remedy.
+     */
+    public static Optional<String> permissionWarning(Path file) {
         try {
             Set<PosixFilePermission> others = permissionsOfOthers(file);
             return others.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(file + " is open to others than its owner ("
+                    : Optional.of(file + " is accessible to other users ("
                             + PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) + "); run 'chmod go= "
                             + file + "'");
         } catch (IOException e) {
-            return Optional.empty(); // reading the file reports what is wrong with it
+            // No warning is needed, because the code that reads the file reports the I/O error.
+            return Optional.empty();
         }
     }
 

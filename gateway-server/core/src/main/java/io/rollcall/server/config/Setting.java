@@ -19,514 +19,652 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting of the gateway. Its name is the key in the file and, with two dashes before it, the option on the command
- * line. Each setting is declared here, once, and read from {@link Settings} where it is used. Declaring it adds it to
- * the file, the command line, {@code --help} and the comparison of changes.
+ * A gateway setting. The setting's name is its key in the configuration file, and the command-line option is the same
+ * name prefixed with two dashes. The setting's value is read from {@link Settings}.
  *
- * @param <T> the type of its values
+ * <p>To add a setting, declare a constant in this class and list it in {@link SettingGroup}. The configuration file,
+ * the command line, {@code --help} and reloading then support the setting automatically.
+ *
+ * @param <T> the type of the setting's value
  */
 public final class Setting<T> {
     private static final int ETCD_PORT = 2379;
+    private static final String BOOLEAN = "BOOL";
 
-    /** Filled by the declarations below. */
+    /** All settings. The constructor adds each of the setting constants below to this list. */
     private static final List<Setting<?>> DECLARED = new ArrayList<>();
 
-    /** When a change of the file takes effect. */
-    enum Change {
-        /** At the next start. */
+    /** Specifies when a changed value in the configuration file takes effect. */
+    enum ReloadMode {
+        /** The change requires a restart. */
         AT_START,
-        /** At once. */
+        /** The change takes effect on reload. */
         LIVE,
-        /** At once; the trust policy of each namespace is rebuilt. */
+        /**
+         * The change takes effect on reload, and causes the gateway to rebuild every namespace's trust policy (the
+         * rules for accepting certificates and tokens).
+         */
         TRUST
     }
 
-    /** Reads a value. */
+    /** Parses a value, resolving relative paths against the given directory. */
     @FunctionalInterface
     private interface Parser<T> {
-        T parse(String text, Path folder);
+        T parse(String text, Path directory);
     }
 
-    public static final Setting<Boolean> DEV =
-            flag("dev", Change.TRUST, "Accept development CAs. Never in production.");
+    public static final Setting<Boolean> DEV = flag(
+            "dev",
+            ReloadMode.TRUST,
+            "Enable development mode, which accepts development CAs and allows connecting to etcd without"
+                    + " TLS. Never use it in production.");
     public static final Setting<String> HOST = new Setting<>(
             "host",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "localhost",
-            (text, folder) -> host(text),
-            "The name or address to listen on, for nodes and the console.",
-            false);
-    public static final Setting<Integer> PORT =
-            number("port", Change.AT_START, "8090", 0, 65535, "The port for nodes; 0: any free one.");
-    public static final Setting<Integer> CONSOLE_PORT =
-            number("console-port", Change.AT_START, "8443", 0, 65535, "The port of the console; 0: any free one.");
-    /** Empty: there is none. */
+            (text, directory) -> host(text),
+            "Host name or IP address to listen on. Applies to all ports.",
+            "HOST");
+    public static final Setting<Integer> PORT = number(
+            "port",
+            ReloadMode.AT_START,
+            "8090",
+            0,
+            65535,
+            "Port for gRPC requests from nodes and operators. Use 0 to pick a free port.");
+    public static final Setting<Integer> CONSOLE_PORT = number(
+            "console-port",
+            ReloadMode.AT_START,
+            "8443",
+            0,
+            65535,
+            "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
+    /** The value is empty if HTTP service discovery is disabled. */
     public static final Setting<Optional<Integer>> SD_PORT = new Setting<>(
             "sd-port",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "",
-            (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(number(text, 0, 65535)),
-            "The port where Prometheus finds nodes as targets (http_sd); 0: any free one. Default: none.",
-            false);
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(number(text, 0, 65535)),
+            "HTTPS port for Prometheus HTTP service discovery (http_sd). Use 0 to pick a free port."
+                    + " Disabled if not set.",
+            "N");
 
     public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = new Setting<>(
             "proxy-protocol-from",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "",
-            (text, folder) -> networks(text),
-            "The balancers whose connections begin with a PROXY header: addresses or networks, with commas between.",
-            false);
+            (text, directory) -> networks(text),
+            "Comma-separated IP addresses or CIDR ranges of load balancers whose connections start with a"
+                    + " PROXY protocol header.",
+            "LIST");
 
-    public static final Setting<Path> DATA_DIR =
-            path("data-dir", Change.AT_START, "./data", "Where the gateway keeps its files.");
+    public static final Setting<Path> DATA_DIR = path(
+            "data-dir",
+            ReloadMode.AT_START,
+            "./data",
+            "Path to the data directory, which holds the embedded store and the audit log.");
     public static final Setting<String> STORE = oneOf(
             "store",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "sqlite",
             List.of("sqlite", "etcd", "memory"),
-            "Where the registry is kept: on disk in data-dir, in an etcd that several gateways share, or in memory alone.");
+            "Storage backend for the registry. The 'sqlite' store is kept in data-dir, the 'etcd' store can be"
+                    + " shared by several gateways, and the 'memory' store is lost on restart.");
     public static final Setting<List<HostPort>> ETCD_ENDPOINTS = new Setting<>(
             "etcd-endpoints",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "",
-            (text, folder) -> endpoints(text),
-            "Where the members of etcd serve clients: host:port, with commas between.",
-            false);
-    /** Empty: without TLS. */
-    public static final Setting<Optional<Path>> ETCD_CA =
-            optionalPath("etcd-ca", "The file with the CA of etcd's certificates, PEM; without one, no TLS.");
-    /** Empty: the gateway shows none. */
-    public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
-            optionalPath("etcd-certificate", "The file with the gateway's certificate for etcd, PEM.");
+            (text, directory) -> endpoints(text),
+            "Comma-separated host:port addresses of the etcd members. Required if store is etcd.",
+            "LIST");
+    /** The value is empty if the gateway connects to etcd without TLS. */
+    public static final Setting<Optional<Path>> ETCD_CA = optionalPath(
+            "etcd-ca",
+            "Path to the PEM file with the CA certificates used to verify etcd. If not set, the gateway"
+                    + " connects without TLS, which is allowed only in dev mode.");
+    /** The value is empty if the gateway presents no client certificate to etcd. */
+    public static final Setting<Optional<Path>> ETCD_CERTIFICATE = optionalPath(
+            "etcd-certificate", "Path to the PEM file with the client certificate that the gateway presents to etcd.");
 
     public static final Setting<Optional<Path>> ETCD_KEY =
-            optionalPath("etcd-key", "The file with the private key of that certificate, PEM (PKCS#8).");
-    /** Empty: etcd asks for no password. */
+            optionalPath("etcd-key", "Path to the PEM file with the PKCS#8 private key for etcd-certificate.");
+    /** The value is empty if etcd does not use password authentication. */
     public static final Setting<Optional<Path>> ETCD_LOGIN =
-            optionalPath("etcd-login", "The file with user:password for etcd, where it asks for a password.");
+            optionalPath("etcd-login", "Path to a file that contains user:password for etcd password authentication.");
 
     public static final Setting<String> ETCD_PREFIX = new Setting<>(
             "etcd-prefix",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "/rollcall/",
-            (text, folder) -> prefix(text),
-            "The beginning of all of the gateways' keys in etcd.",
-            false);
+            (text, directory) -> prefix(text),
+            "Prefix of all keys that the gateways store in etcd. Must end with a slash.",
+            "TEXT");
     public static final Setting<String> ETCD_COMPACT = oneOf(
             "etcd-compact",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "auto",
             List.of("auto", "on", "off"),
-            "Whether gateways delete etcd's history after ten minutes; auto: if etcd has no keys but theirs.");
-    public static final Setting<Duration> CLUSTER_LEASE = duration(
-                    "cluster-lease",
-                    Change.AT_START,
+            "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', the gateways"
+                    + " compact only if no other application stores keys in etcd.");
+    public static final Setting<Duration> CLUSTER_LEASE_TTL = duration(
+                    "cluster-lease-ttl",
+                    ReloadMode.AT_START,
                     "5s",
                     "2s",
                     "1m",
-                    "The silence after which another gateway on the same etcd takes over; whole seconds.")
-            .common();
-    /** Empty: one heartbeat interval. */
+                    "Time to live of a gateway's etcd lease, in whole seconds. If a gateway does not renew its lease"
+                            + " within this time, other gateways take over its namespaces.")
+            .clusterWide();
+    /** If the value is empty, the grace period is one heartbeat interval. */
     public static final Setting<Optional<Duration>> CLUSTER_GRACE = new Setting<Optional<Duration>>(
                     "cluster-grace",
-                    Change.AT_START,
+                    ReloadMode.AT_START,
                     "",
-                    (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
-                    "How much longer heartbeats are acknowledged while etcd does not answer (default: heartbeat-interval).",
-                    false)
-            .common();
+                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
+                    "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
+                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval.",
+                    "DURATION")
+            .clusterWide();
 
-    /** Empty: this gateway answers for itself alone. */
+    /**
+     * The value is empty if this gateway neither forwards requests to other gateways nor accepts forwarded requests.
+     */
     public static final Setting<Optional<Integer>> PEER_PORT = new Setting<>(
             "peer-port",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "",
-            (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(number(text, 0, 65535)),
-            "The port where other gateways on the same etcd pass on what this one decides; 0: any free one. Default: none.",
-            false);
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(number(text, 0, 65535)),
+            "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway"
+                    + " owns. Requires the etcd store. Use 0 to pick a free port. Forwarding is disabled if not set.",
+            "N");
 
-    public static final Setting<Optional<Path>> PEER_CERTIFICATE =
-            optionalPath("peer-certificate", "The file with the certificate that this gateway shows to others, PEM.");
-    public static final Setting<Optional<Path>> PEER_KEY =
-            optionalPath("peer-key", "The file with the private key of that certificate, PEM.");
-    public static final Setting<Optional<Path>> PEER_CA =
-            optionalPath("peer-ca", "The file with the CAs of gateways' certificates, PEM.");
-    /** Empty: none is withdrawn. */
-    public static final Setting<Optional<Path>> PEER_CRL =
-            optionalPath("peer-crl", "The file with the revocation lists of these CAs, PEM or DER.");
+    public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
+            "peer-certificate",
+            "Path to the PEM file with the certificate that this gateway presents to other gateways."
+                    + " Required if peer-port is set.");
+    public static final Setting<Optional<Path>> PEER_KEY = optionalPath(
+            "peer-key",
+            "Path to the PEM file with the private key for peer-certificate. Required if peer-port is set.");
+    public static final Setting<Optional<Path>> PEER_CA = optionalPath(
+            "peer-ca",
+            "Path to the PEM file with the CA certificates used to verify other gateways. Required if"
+                    + " peer-port is set.");
+    /** The value is empty if no revocation list is configured for the certificates of other gateways. */
+    public static final Setting<Optional<Path>> PEER_CRL = optionalPath(
+            "peer-crl", "Path to the PEM or DER file with the certificate revocation lists of the CAs in peer-ca.");
 
     public static final Setting<Long> AUDIT_FILE_SIZE = size(
-            "audit-file-size", Change.AT_START, "64MiB", "4KiB", "4GiB", "How large a file of the audit log grows.");
-    public static final Setting<Duration> AUDIT_KEPT_FOR = duration(
-            "audit-kept-for", Change.AT_START, "30d", "1m", "3660d", "How long lines of the audit log are kept.");
+            "audit-file-size",
+            ReloadMode.AT_START,
+            "64MiB",
+            "4KiB",
+            "4GiB",
+            "Size at which an audit log file is rotated.");
+    public static final Setting<Duration> AUDIT_RETENTION = duration(
+            "audit-retention", ReloadMode.AT_START, "30d", "1m", "3660d", "How long to retain audit log entries.");
     public static final Setting<Long> AUDIT_MAX_SIZE = size(
             "audit-max-size",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "2GiB",
             "16KiB",
             "4096GiB",
-            "How much disk the audit log may take; a namespace above its share of it loses its own oldest lines.");
+            "Maximum disk space for the audit log. When space runs out, the oldest entries of the namespace that"
+                    + " uses the most space are deleted first. Must be at least four times audit-file-size.");
     public static final Setting<Long> HISTORY_MEMORY = size(
             "history-memory",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "64MiB",
             "0B",
             "16GiB",
-            "How much memory the console's last hour may take: some 30 KiB a namespace.");
+            "Maximum memory for the console's charts of the last hour. Each namespace needs about 30 KiB.");
     public static final Setting<String> LOG_LEVEL = oneOf(
-            "log-level", Change.LIVE, "info", List.of("error", "warn", "info", "debug", "trace"), "How much to log.");
+            "log-level",
+            ReloadMode.LIVE,
+            "info",
+            List.of("error", "warn", "info", "debug", "trace"),
+            "Minimum severity of the messages to log.");
     public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
                     "heartbeat-interval",
-                    Change.AT_START,
+                    ReloadMode.AT_START,
                     "30s",
                     "20ms",
                     "1h",
-                    "How often nodes are asked to send a heartbeat.")
-            .common();
+                    "Interval at which nodes are instructed to send heartbeats.")
+            .clusterWide();
     public static final Setting<Duration> NODE_TIMEOUT = duration(
                     "node-timeout",
-                    Change.AT_START,
+                    ReloadMode.AT_START,
                     "300s",
                     "100ms",
                     "1d",
-                    "The silence after which a node has failed.")
-            .common();
-    /** Empty: two and a half heartbeat intervals. */
+                    "Time without a heartbeat after which a node's lease expires and the node is marked as failed."
+                            + " Must be longer than heartbeat-interval.")
+            .clusterWide();
+    /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
     public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(
                     "suspect-after",
-                    Change.AT_START,
+                    ReloadMode.AT_START,
                     "",
-                    (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(text)),
-                    "The silence after which a node is suspected (default: 2.5 heartbeat intervals).",
-                    false)
-            .common();
+                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(text)),
+                    "Time without a heartbeat after which a node is marked as suspected. Must not exceed node-timeout."
+                            + " Defaults to 2.5 times heartbeat-interval.",
+                    "DURATION")
+            .clusterWide();
 
     public static final Setting<Duration> FAILED_RETENTION = duration(
-                    "failed-retention", Change.AT_START, "1h", "0s", "30d", "How long a failed node stays on view.")
-            .common();
+                    "failed-retention",
+                    ReloadMode.AT_START,
+                    "1h",
+                    "0s",
+                    "30d",
+                    "How long a failed node remains listed before it is removed.")
+            .clusterWide();
     public static final Setting<Duration> STREAM_GRACE = duration(
                     "stream-grace",
-                    Change.AT_START,
+                    ReloadMode.AT_START,
                     "2s",
                     "0s",
                     "1h",
-                    "How long a broken stream may stay away before its node is suspected.")
-            .common();
-    public static final Setting<Path> CERTIFICATE =
-            path("certificate", Change.LIVE, null, "PEM file with the gateway's certificate chain.");
-    public static final Setting<Path> KEY =
-            path("key", Change.LIVE, null, "PEM file with its private key (PKCS#8, SEC1 or PKCS#1).");
+                    "Time that a node has to reconnect after its heartbeat stream breaks. If the node does not reconnect in"
+                            + " time, the gateway marks it as suspected.")
+            .clusterWide();
+    public static final Setting<Path> TLS_CERTIFICATE = path(
+            "tls-certificate",
+            ReloadMode.LIVE,
+            null,
+            "Path to the PEM file with the gateway's server certificate chain.");
+    public static final Setting<Path> TLS_KEY = path(
+            "tls-key",
+            ReloadMode.LIVE,
+            null,
+            "Path to the PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1).");
     public static final Setting<String> TRUST_DOMAIN = text(
-                    "trust-domain", Change.TRUST, null, "The SPIFFE trust domain of all certificates.")
-            .common();
+                    "trust-domain",
+                    ReloadMode.TRUST,
+                    null,
+                    "SPIFFE trust domain that all client certificates must belong to.")
+            .clusterWide();
     public static final Setting<String> AUDIENCE = text(
-                    "audience", Change.TRUST, "rollcall-gateway", "The audience tokens must name.")
-            .common();
+                    "audience",
+                    ReloadMode.TRUST,
+                    "rollcall-gateway",
+                    "Value that the aud claim of every token must contain.")
+            .clusterWide();
     public static final Setting<Duration> MAX_TOKEN_LIFETIME = duration(
             "max-token-lifetime",
-            Change.TRUST,
+            ReloadMode.TRUST,
             "1h",
             "1s",
             "366d",
-            "The longest time from a token's iat, or from now, to its exp.");
+            "Maximum lifetime of a token. A token is refused if its exp claim is more than this long after"
+                    + " either its iat claim or the current time.");
     public static final Setting<Duration> JWKS_REFRESH = duration(
             "jwks-refresh",
-            Change.TRUST,
+            ReloadMode.TRUST,
             "60s",
             "1s",
             "1h",
-            "How often token keys behind an https address are fetched.");
+            "Interval at which token signing keys are fetched from JWKS URLs.");
     public static final Setting<Duration> JWKS_OUTAGE_TOLERANCE = duration(
             "jwks-outage-tolerance",
-            Change.TRUST,
+            ReloadMode.TRUST,
             "1h",
             "1s",
             "7d",
-            "How long the last token keys stay in force while their https address is down.");
+            "How long the last fetched signing keys remain valid while their JWKS URL is unavailable.");
     public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
             "max-connection-age",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "1h",
             "1s",
             "30d",
-            "When a node is asked to connect again; spread by a tenth either way.");
+            "Maximum age of a node connection, after which the client must reconnect. A random jitter of up"
+                    + " to 10 percent is added or subtracted.");
     public static final Setting<Duration> MAX_CONNECTION_AGE_GRACE = duration(
             "max-connection-age-grace",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "10s",
             "0s",
             "1h",
-            "How long the calls of a connection that old may go on.");
+            "Time that in-flight calls have to complete after their connection reaches max-connection-age.");
 
     public static final Setting<Integer> MAX_CONNECTIONS = number(
             "max-connections",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "20000",
             1,
             1_000_000,
-            "How many connections of nodes may be open, in all namespaces together. The default is lowered to fit the limit of open files.");
+            "Maximum number of open connections on the node port, across all namespaces. The default is"
+                    + " lowered if necessary to fit the open file limit of the process.");
     public static final Setting<String> TLS_MIN_VERSION = oneOf(
             "tls-min-version",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "1.2",
             List.of("1.2", "1.3"),
-            "The oldest version of TLS that nodes may speak.");
+            "Minimum TLS version accepted on the node port.");
     public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
             "handshake-timeout",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "10s",
             "100ms",
             "2m",
-            "How long a node may take to set up TLS on its connection.");
-    public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = smallSize(
+            "Maximum time for a client to complete the TLS handshake on the node port.");
+    public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
             "max-certificate-chain-size",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "16KiB",
             "16KiB",
             "100KiB",
-            "How large a node's certificates may be in all.");
+            "Maximum total size of a client's certificate chain.");
     public static final Setting<Integer> MAX_CALLS = number(
             "max-calls-per-connection",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "100",
             1,
             10_000,
-            "How many calls may be open at once on one connection.");
-    public static final Setting<Integer> MAX_HEADER_SIZE = smallSize(
+            "Maximum number of concurrent calls on one connection.");
+    public static final Setting<Integer> MAX_HEADER_SIZE = intSize(
             "max-header-size",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "8KiB",
             "5KiB",
             "64KiB",
-            "How large the headers of one call may be, its token included.");
-    public static final Setting<Integer> MAX_MESSAGE_SIZE =
-            smallSize("max-message-size", Change.AT_START, "64KiB", "32KiB", "4MiB", "How large one request may be.");
+            "Maximum total size of the headers of one call, including the token.");
+    public static final Setting<Integer> MAX_MESSAGE_SIZE = intSize(
+            "max-message-size", ReloadMode.AT_START, "64KiB", "32KiB", "4MiB", "Maximum size of one request message.");
     public static final Setting<Integer> MAX_RESETS = number(
             "max-resets",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "500",
             10,
             1_000_000,
-            "How many calls one connection may cancel within reset-window.");
-    public static final Setting<Duration> RESET_WINDOW =
-            duration("reset-window", Change.AT_START, "10s", "1s", "1h", "The time in which max-resets are counted.");
-    public static final Setting<Duration> CLIENT_PING_INTERVAL = duration(
-            "client-ping-interval",
-            Change.AT_START,
+            "Maximum number of calls that a client may cancel on one connection within reset-window. Protects"
+                    + " against HTTP/2 rapid reset attacks.");
+    public static final Setting<Duration> RESET_WINDOW = duration(
+            "reset-window", ReloadMode.AT_START, "10s", "1s", "1h", "Time window for max-resets, in whole seconds.");
+    public static final Setting<Duration> KEEPALIVE_MIN_TIME = duration(
+            "keepalive-min-time",
+            ReloadMode.AT_START,
             "10s",
             "1s",
             "1h",
-            "How often a node may ping; one that exceeds this is disconnected.");
-    public static final Setting<Duration> PING_INTERVAL =
-            // gRPC does not ping more often than every ten seconds.
+            "Minimum interval between keepalive pings from a client. Clients that ping more often are"
+                    + " disconnected.");
+    public static final Setting<Duration> KEEPALIVE_INTERVAL =
+            // The minimum is ten seconds, because gRPC does not send keepalive pings more often than that.
             duration(
-                    "ping-interval",
-                    Change.AT_START,
+                    "keepalive-interval",
+                    ReloadMode.AT_START,
                     "60s",
                     "10s",
                     "1h",
-                    "The silence after which a connection is pinged.");
-    public static final Setting<Duration> PING_TIMEOUT =
-            duration("ping-timeout", Change.AT_START, "20s", "1s", "10m", "How long the answer to a ping may take.");
+                    "Idle time after which the gateway sends a keepalive ping on a connection.");
+    public static final Setting<Duration> KEEPALIVE_TIMEOUT = duration(
+            "keepalive-timeout",
+            ReloadMode.AT_START,
+            "20s",
+            "1s",
+            "10m",
+            "Time to wait for the response to a keepalive ping before closing the connection.");
 
-    /** Empty: no issuer. */
+    /** The value is empty if OIDC sign-in is disabled. */
     public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<>(
             "oidc-issuer",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "",
-            (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
-            "The OpenID Connect issuer that signs users of the console in, besides its own accounts.",
-            false);
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
+            "Issuer URL of an OpenID Connect provider for console sign-in, in addition to local accounts."
+                    + " OIDC is disabled if not set.",
+            "URL");
 
     public static final Setting<String> OIDC_CLIENT_ID =
-            text("oidc-client-id", Change.AT_START, "rollcall", "The console's client id at the issuer.");
+            text("oidc-client-id", ReloadMode.AT_START, "rollcall", "Client ID of the console at the OIDC provider.");
 
-    /** Empty: the console is a public client. */
+    /** The value is empty if the console is a public OAuth client, which has no secret. */
     public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET = optionalPath(
             "oidc-client-secret",
-            "The file with the console's secret at the issuer; without one, PKCE alone protects sign-ins.");
+            "Path to the file with the console's OIDC client secret. If not set, the console is a public client"
+                    + " and relies only on PKCE.");
 
-    /** Empty: those of the JVM. */
+    /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
     public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
-            "oidc-ca", "The file with the CAs of the issuer's server, PEM; without one, those of the JVM.");
+            "oidc-ca",
+            "Path to the PEM file with the CA certificates used to verify the OIDC provider. Defaults to the"
+                    + " JVM's trust store.");
 
-    public static final Setting<String> OIDC_GROUPS_CLAIM =
-            text("oidc-groups-claim", Change.AT_START, "groups", "The claim of ID tokens that lists a user's groups.");
+    public static final Setting<String> OIDC_GROUPS_CLAIM = text(
+            "oidc-groups-claim",
+            ReloadMode.AT_START,
+            "groups",
+            "Name of the ID token claim that lists a user's groups.");
     public static final Setting<GroupRoles> OIDC_ROLES = new Setting<>(
             "oidc-roles",
-            Change.AT_START,
+            ReloadMode.AT_START,
             "",
-            (text, folder) -> GroupRoles.parse(text),
-            "What the issuer's groups may do: GROUP=ROLE or GROUP=ROLE:NAMESPACE, with commas between.",
-            false);
+            (text, directory) -> GroupRoles.parse(text),
+            "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
+                    + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace.",
+            "LIST");
 
     /**
-     * The prefix of the quotas of each namespace; a namespace may override them under {@code quotas}, without the
-     * prefix.
+     * The name prefix of the per-namespace quota settings. A namespace can override a quota in its {@code quotas}
+     * section, where the key is the setting name without this prefix.
      */
-    static final String QUOTA = "quota-";
+    static final String QUOTA_PREFIX = "quota-";
 
     public static final Setting<Integer> QUOTA_NODES = number(
             "quota-nodes",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "10000",
             1,
             10_000_000,
-            "How many live nodes a namespace may have, at all gateways together.");
+            "Maximum number of live nodes per namespace, across all gateways.");
     public static final Setting<Integer> QUOTA_WATCHERS = number(
             "quota-watchers",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "10000",
             0,
             10_000_000,
-            "How many watches a namespace may have open at each gateway.");
+            "Maximum number of open watches per namespace on each gateway, including xDS streams.");
     public static final Setting<Integer> QUOTA_CONNECTIONS = number(
             "quota-connections",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "10000",
             1,
             1_000_000,
-            "How many connections a namespace may have open at each gateway.");
+            "Maximum number of open connections per namespace on each gateway.");
     public static final Setting<Integer> QUOTA_NODE_IDS = number(
             "quota-node-ids",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "100000",
             1,
             100_000_000,
-            "How many node ids a namespace may ever use, at all gateways together; they keep how the sessions of each ended.");
+            "Maximum number of distinct node ids that a namespace may ever use, across all gateways. The"
+                    + " limit exists because the registry keeps a permanent record for every id.");
     public static final Setting<Integer> QUOTA_CALLS = number(
             "quota-calls",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "25000",
             1,
             10_000_000,
-            "How many calls a namespace may have open at each gateway, streams among them.");
+            "Maximum number of concurrent calls per namespace on each gateway, including streams.");
     public static final Setting<Long> QUOTA_CALL_MEMORY = size(
             "quota-call-memory",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "128MiB",
             "64KiB",
             "64GiB",
-            "How much memory the open calls of a namespace may hold at each gateway: 4 KiB each, and its headers.");
-    public static final Setting<Long> QUOTA_UNREAD = size(
-            "quota-unread",
-            Change.LIVE,
+            "Maximum memory held by open calls per namespace on each gateway. Each call counts as 4 KiB plus"
+                    + " the size of its headers.");
+    public static final Setting<Long> QUOTA_BUFFERED_BYTES = size(
+            "quota-buffered-bytes",
+            ReloadMode.LIVE,
             "64MiB",
             "64KiB",
             "16GiB",
-            "How much of its replies a namespace may leave unread, and of its requests incomplete, at each gateway.");
+            "Maximum total size of buffered messages per namespace on each gateway. Counts responses that"
+                    + " clients have not read yet, and partially received requests.");
     public static final Setting<Long> QUOTA_METADATA = size(
             "quota-metadata",
-            Change.LIVE,
+            ReloadMode.LIVE,
             "16MiB",
             "0B",
             "4GiB",
-            "How much metadata the nodes of a namespace may have at all gateways together, capabilities and addresses included.");
-    public static final Setting<Integer> QUOTA_CHANGES = number(
-            "quota-changes",
-            Change.LIVE,
+            "Maximum total size of node metadata per namespace, across all gateways. Capabilities and"
+                    + " addresses count as metadata.");
+    public static final Setting<Integer> QUOTA_WRITE_RATE = number(
+            "quota-write-rate",
+            ReloadMode.LIVE,
             "200",
             1,
             10_000_000,
-            "How many changes a second a namespace may ask of all gateways together.");
-    public static final Setting<Integer> QUOTA_READS = number(
-            "quota-reads",
-            Change.LIVE,
+            "Maximum number of write requests per second per namespace, across all gateways.");
+    public static final Setting<Integer> QUOTA_READ_RATE = number(
+            "quota-read-rate",
+            ReloadMode.LIVE,
             "500",
             1,
             10_000_000,
-            "How many reads a second a namespace may ask of each gateway.");
+            "Maximum number of read requests per second per namespace on each gateway. Heartbeats are not"
+                    + " counted.");
 
-    public static final Setting<Integer> QUOTA_MEMBER_CHANGES = number(
-            "quota-member-changes",
-            Change.LIVE,
+    public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = number(
+            "quota-node-write-rate",
+            ReloadMode.LIVE,
             "1",
             1,
             10_000_000,
-            "How many changes a second one node may ask for, and sixty times that at once.");
+            "Maximum number of write requests per second from one node. A node may send a burst of up to 60"
+                    + " seconds' worth of requests.");
 
     private final String name;
-    private final Change change;
-    private final @Nullable String initial;
+    private final ReloadMode reloadMode;
+    private final @Nullable String defaultValue;
     private final Parser<T> parser;
     private final String help;
-    private final boolean isFlag;
+    private final String valueLabel;
     private final int index = DECLARED.size();
-    /** Set by its declaration. */
-    private boolean isCommon;
+    /**
+     * Whether this setting must have the same value on all gateways. Only {@link #clusterWide} assigns this field,
+     * during class initialization.
+     */
+    private boolean isClusterWide;
+    /**
+     * A description of the allowed values, for the documentation. Only {@link #withRange} assigns this field, during
+     * class initialization.
+     */
+    private String range = "";
 
     private Setting(
-            String name, Change change, @Nullable String initial, Parser<T> parser, String help, boolean isFlag) {
+            String name,
+            ReloadMode reloadMode,
+            @Nullable String defaultValue,
+            Parser<T> parser,
+            String help,
+            String valueLabel) {
         this.name = name;
-        this.change = change;
-        this.initial = initial;
+        this.reloadMode = reloadMode;
+        this.defaultValue = defaultValue;
         this.parser = parser;
         this.help = help;
-        this.isFlag = isFlag;
+        this.valueLabel = valueLabel;
         DECLARED.add(this);
     }
 
-    /** Gateways that share a store must have the same value: nodes notice it. */
-    private Setting<T> common() {
-        isCommon = true;
+    /**
+     * Marks this setting as one that must have the same value on all gateways in a gateway cluster. With different
+     * values, a node's treatment would depend on which gateway it connects to.
+     */
+    private Setting<T> clusterWide() {
+        isClusterWide = true;
         return this;
     }
 
-    boolean isCommon() {
-        return isCommon;
+    private Setting<T> withRange(Object min, Object max) {
+        range = min + " to " + max;
+        return this;
     }
 
-    private static Setting<String> text(String name, Change change, @Nullable String initial, String help) {
-        return new Setting<>(name, change, initial, (text, folder) -> notEmpty(text), help, false);
+    /**
+     * Returns the allowed values as shown in the documentation, such as {@code 1s to 1h}, or an empty string if the
+     * setting has no declared range.
+     */
+    String range() {
+        return range;
     }
 
-    private static Setting<Path> path(String name, Change change, @Nullable String initial, String help) {
-        return new Setting<>(name, change, initial, Setting::path, help, false);
+    boolean isClusterWide() {
+        return isClusterWide;
     }
 
-    /** Empty where it is not set. */
+    private static Setting<String> text(
+            String name, ReloadMode reloadMode, @Nullable String defaultValue, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> notEmpty(text), help, "TEXT");
+    }
+
+    private static Setting<Path> path(String name, ReloadMode reloadMode, @Nullable String defaultValue, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, Setting::path, help, "PATH");
+    }
+
+    /** Declares a path setting whose value is empty if it is not set. */
     private static Setting<Optional<Path>> optionalPath(String name, String help) {
         return new Setting<>(
                 name,
-                Change.AT_START,
+                ReloadMode.AT_START,
                 "",
-                (text, folder) -> text.isEmpty() ? Optional.empty() : Optional.of(path(text, folder)),
+                (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(path(text, directory)),
                 help,
-                false);
+                "PATH");
     }
 
     private static Setting<Integer> number(
-            String name, Change change, String initial, int least, int most, String help) {
-        return new Setting<>(name, change, initial, (text, folder) -> number(text, least, most), help, false);
+            String name, ReloadMode reloadMode, String defaultValue, int min, int max, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> number(text, min, max), help, "N")
+                .withRange(min, max);
     }
 
     private static Setting<Duration> duration(
-            String name, Change change, String initial, String least, String most, String help) {
-        return new Setting<>(name, change, initial, (text, folder) -> duration(text, least, most), help, false);
+            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
+        return new Setting<>(
+                        name, reloadMode, defaultValue, (text, directory) -> duration(text, min, max), help, "DURATION")
+                .withRange(min, max);
     }
 
     private static Setting<Long> size(
-            String name, Change change, String initial, String least, String most, String help) {
-        return new Setting<>(name, change, initial, (text, folder) -> size(text, least, most), help, false);
+            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> size(text, min, max), help, "SIZE")
+                .withRange(min, max);
     }
 
-    private static Setting<Integer> smallSize(
-            String name, Change change, String initial, String least, String most, String help) {
+    private static Setting<Integer> intSize(
+            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
         return new Setting<>(
-                name, change, initial, (text, folder) -> Math.toIntExact(size(text, least, most)), help, false);
+                        name,
+                        reloadMode,
+                        defaultValue,
+                        (text, directory) -> Math.toIntExact(size(text, min, max)),
+                        help,
+                        "SIZE")
+                .withRange(min, max);
     }
 
-    private static Setting<Boolean> flag(String name, Change change, String help) {
-        return new Setting<>(name, change, "false", (text, folder) -> flag(text), help, true);
+    private static Setting<Boolean> flag(String name, ReloadMode reloadMode, String help) {
+        return new Setting<>(name, reloadMode, "false", (text, directory) -> flag(text), help, BOOLEAN);
     }
 
-    private static Setting<String> oneOf(String name, Change change, String initial, List<String> words, String help) {
+    private static Setting<String> oneOf(
+            String name, ReloadMode reloadMode, String defaultValue, List<String> choices, String help) {
         return new Setting<>(
-                name, change, initial, (text, folder) -> oneOf(text, words), help + " " + words + ".", false);
+                name,
+                reloadMode,
+                defaultValue,
+                (text, directory) -> oneOf(text, choices),
+                help + " One of: " + String.join(", ", choices) + ".",
+                "TEXT");
     }
 
     private static List<HostPort> endpoints(String text) {
-        return list(text, one -> HostPort.parse(one, ETCD_PORT));
+        return list(text, endpoint -> HostPort.parse(endpoint, ETCD_PORT));
     }
 
     private static List<Network> networks(String text) {
@@ -543,13 +681,13 @@ public final class Setting<T> {
                     .map(parser)
                     .toList();
         } catch (BadAddressException e) {
-            throw new IllegalArgumentException("expected " + e.expected() + ", with commas between", e);
+            throw new IllegalArgumentException("expected " + e.expected() + ", separated by commas", e);
         }
     }
 
     private static String prefix(String text) {
         if (text.length() < 2 || !text.endsWith("/")) {
-            throw new IllegalArgumentException("expected a text that ends with a slash, such as /rollcall/");
+            throw new IllegalArgumentException("expected a prefix that ends with a slash, such as /rollcall/");
         }
         return text;
     }
@@ -562,9 +700,12 @@ public final class Setting<T> {
         }
     }
 
-    /** Over plain http anybody on the way could sign in as anybody. */
+    /**
+     * Parses the OIDC issuer URL. Plain HTTP is allowed only for loopback addresses, because an attacker who intercepts
+     * unencrypted traffic to the provider could sign in as any user.
+     */
     private static URI issuer(String text) {
-        String expected = "expected an https address (http for one on this machine)";
+        String expected = "expected an https URL; http is allowed only for localhost";
         try {
             URI address = new URI(text);
             String host = address.getHost();
@@ -580,8 +721,8 @@ public final class Setting<T> {
         throw new IllegalArgumentException(expected);
     }
 
-    private static Path path(String text, Path folder) {
-        return UserPath.in(folder, UserPath.of(notEmpty(text)).toString()).normalize();
+    private static Path path(String text, Path directory) {
+        return UserPath.in(directory, UserPath.of(notEmpty(text)).toString()).normalize();
     }
 
     private static String notEmpty(String text) {
@@ -591,11 +732,11 @@ public final class Setting<T> {
         return text;
     }
 
-    private static Integer number(String text, int least, int most) {
-        String expected = "expected a number in " + least + ".." + most;
+    private static Integer number(String text, int min, int max) {
+        String expected = "expected a number from " + min + " to " + max;
         try {
             int number = Integer.parseInt(text);
-            if (number >= least && number <= most) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException e) {
@@ -604,18 +745,18 @@ public final class Setting<T> {
         throw new IllegalArgumentException(expected);
     }
 
-    private static Duration duration(String text, String least, String most) {
+    private static Duration duration(String text, String min, String max) {
         Duration duration = Durations.parse(text);
-        if (duration.compareTo(Durations.parse(least)) < 0 || duration.compareTo(Durations.parse(most)) > 0) {
-            throw new IllegalArgumentException("expected " + least + ".." + most);
+        if (duration.compareTo(Durations.parse(min)) < 0 || duration.compareTo(Durations.parse(max)) > 0) {
+            throw new IllegalArgumentException("expected " + min + ".." + max);
         }
         return duration;
     }
 
-    private static Long size(String text, String least, String most) {
+    private static Long size(String text, String min, String max) {
         long size = Sizes.parse(text);
-        if (size < Sizes.parse(least) || size > Sizes.parse(most)) {
-            throw new IllegalArgumentException("expected " + least + ".." + most);
+        if (size < Sizes.parse(min) || size > Sizes.parse(max)) {
+            throw new IllegalArgumentException("expected " + min + ".." + max);
         }
         return size;
     }
@@ -628,14 +769,14 @@ public final class Setting<T> {
         };
     }
 
-    private static String oneOf(String text, List<String> words) {
-        if (!words.contains(text)) {
-            throw new IllegalArgumentException("expected one of " + words);
+    private static String oneOf(String text, List<String> choices) {
+        if (!choices.contains(text)) {
+            throw new IllegalArgumentException("expected one of " + choices);
         }
         return text;
     }
 
-    /** All settings, in the order of their declaration. */
+    /** Returns all settings in declaration order. */
     static List<Setting<?>> all() {
         return Collections.unmodifiableList(DECLARED);
     }
@@ -644,64 +785,71 @@ public final class Setting<T> {
         return DECLARED.stream().<String>map(Setting::name).toList();
     }
 
-    /** The settings that a namespace may override. */
+    /** Returns the quota settings, which a namespace can override. */
     public static List<Setting<?>> quotas() {
         return DECLARED.stream().filter(Setting::isQuota).toList();
     }
 
-    /** The position in {@link #all}. */
+    /** Returns the position of this setting in {@link #all}. */
     int index() {
         return index;
     }
 
-    /** The key and the option. */
+    /**
+     * Returns the setting's name, which is its key in the configuration file. The command-line option is the same name
+     * prefixed with two dashes.
+     */
     public String name() {
         return name;
     }
 
-    /** The key of a quota in a namespace's {@code quotas}. */
+    /** Returns the key of this quota in a namespace's {@code quotas} section. */
     String quotaKey() {
-        return name.substring(QUOTA.length());
+        return name.substring(QUOTA_PREFIX.length());
     }
 
     boolean isQuota() {
-        return name.startsWith(QUOTA);
+        return name.startsWith(QUOTA_PREFIX);
     }
 
-    Change change() {
-        return change;
+    ReloadMode reloadMode() {
+        return reloadMode;
     }
 
-    /** Whether a change takes effect without a restart. */
-    boolean isLive() {
-        return change != Change.AT_START;
+    /** Returns whether a change takes effect without a restart. */
+    boolean isReloadable() {
+        return reloadMode != ReloadMode.AT_START;
     }
 
-    /** Whether the option may stand without a value. */
+    /** Returns whether the command-line option may be given without a value. */
     boolean isFlag() {
-        return isFlag;
+        return valueLabel.equals(BOOLEAN);
     }
 
-    /** The default value as it would be written; null: a value is required. */
+    /** Returns the placeholder for the value in {@code --help}, such as {@code DURATION}. */
+    String valueLabel() {
+        return valueLabel;
+    }
+
+    /** Returns the default value in configuration file syntax, or null if the setting is required. */
     @Nullable
-    String initial() {
-        return initial;
+    String defaultValue() {
+        return defaultValue;
     }
 
-    /** One sentence for {@code --help}. */
+    /** Returns the description for {@code --help} and the configuration reference. */
     String help() {
         return help;
     }
 
     /**
-     * @param folder that a path is relative to
-     * @throws IllegalArgumentException saying what was expected
+     * @param directory the directory against which a relative path is resolved
+     * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
      */
-    T parse(String text, Path folder) {
-        return parser.parse(text, folder);
+    T parse(String text, Path directory) {
+        return parser.parse(text, directory);
     }
 
-    /** Its name. */
     @Override
     public String toString() {
         return name;

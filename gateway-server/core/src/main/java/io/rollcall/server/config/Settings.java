@@ -8,28 +8,31 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a set of {@link Setting}s. Immutable; any thread. Each call reads some, so a look-up is an array access. */
+/** An immutable set of {@link Setting} values. Backed by an array, because settings are read on every RPC. */
 public final class Settings {
-    /** By {@link Setting#index}; null: no value. */
+    /** Indexed by {@link Setting#index}. An element is null if the setting has no value. */
     private final @Nullable Object[] values;
 
     private Settings(@Nullable Object[] values) {
         this.values = values;
     }
 
-    /** @param values each of its setting's type */
+    /** @param values maps each setting to its value, which must be of that setting's value type */
     static Settings of(Map<Setting<?>, Object> values) {
         @Nullable Object[] byIndex = new @Nullable Object[Setting.all().size()];
         values.forEach((setting, value) -> byIndex[setting.index()] = value);
         return new Settings(byIndex);
     }
 
-    /** @throws IllegalArgumentException if there is none; the reader has checked required values before */
-    @SuppressWarnings("unchecked") // each was put there with its setting
+    /**
+     * @throws IllegalArgumentException if the setting has no value; {@link ConfigReader} ensures that required settings
+     *     have one
+     */
+    @SuppressWarnings("unchecked") // the element at a setting's index always has that setting's value type
     public <T> T get(Setting<T> setting) {
         Object value = values[setting.index()];
         if (value == null) {
-            throw new IllegalArgumentException(setting + ": no value here");
+            throw new IllegalArgumentException(setting + ": internal error: this required setting has no value");
         }
         return (T) value;
     }
@@ -42,33 +45,37 @@ public final class Settings {
     }
 
     /**
-     * Returns these settings with one value replaced by a text, as the file would have it.
+     * Returns a copy in which {@code setting} has the value parsed from {@code text}. The text uses the configuration
+     * file syntax.
      *
-     * @param setting no path
-     * @throws IllegalArgumentException saying what was expected
+     * @param setting the setting to replace, which must not be a path setting
+     * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
      */
     public <T> Settings withText(Setting<T> setting, String text) {
         return with(setting, setting.parse(text, Path.of("")));
     }
 
-    /** Returns the quotas among these settings. */
+    /** Returns a copy that contains only the quota settings. */
     Settings quotas() {
         return only(Setting::isQuota);
     }
 
-    private Settings only(Predicate<Setting<?>> which) {
-        @Nullable Object[] some = values.clone();
+    private Settings only(Predicate<Setting<?>> filter) {
+        @Nullable Object[] filtered = values.clone();
         for (Setting<?> setting : Setting.all()) {
-            if (!which.test(setting)) {
-                some[setting.index()] = null;
+            if (!filter.test(setting)) {
+                filtered[setting.index()] = null;
             }
         }
-        return new Settings(some);
+        return new Settings(filtered);
     }
 
-    /** Whether all settings of this kind of change have the same values in both. */
-    boolean isSame(Setting.Change change, Settings other) {
-        return only(setting -> setting.change() == change).equals(other.only(setting -> setting.change() == change));
+    /**
+     * Returns whether this object and {@code other} have equal values for every setting that has the given reload mode.
+     */
+    boolean isSame(Setting.ReloadMode reloadMode, Settings other) {
+        return only(setting -> setting.reloadMode() == reloadMode)
+                .equals(other.only(setting -> setting.reloadMode() == reloadMode));
     }
 
     boolean isSame(Setting<?> setting, Settings other) {

@@ -4,16 +4,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sizes in bytes as people write them: {@code 512B}, {@code 64KiB}, {@code 16MiB}, {@code 2GiB}. */
+/** Parses byte sizes such as {@code 512B}, {@code 64KiB}, {@code 16MiB} and {@code 2GiB}. */
 final class Sizes {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(B|KiB|MiB|GiB)");
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,9})(B|KiB|MiB|GiB)");
     private static final Map<String, Long> BYTES = Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
 
     private Sizes() {}
 
-    /** @throws IllegalArgumentException if it is written otherwise; the message says what was expected */
+    /** @throws IllegalArgumentException if the text is not a size; the message describes the expected format */
     static long parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("expected a size such as 64KiB or 16MiB");
         }

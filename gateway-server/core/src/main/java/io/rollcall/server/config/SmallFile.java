@@ -6,20 +6,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reads a file written for the gateway. Accepts only regular files of bounded size: a pipe would block its reader, and
- * a device would fill the memory.
+ * Reads a configuration or credential file into memory. Accepts only regular files of bounded size, because a pipe
+ * could block the reader and a device could exhaust memory.
  */
 public final class SmallFile {
-    static final int MOST_BYTES = 32 << 20; // a revocation list with a million entries
+    static final int MAX_BYTES = 32 << 20; // enough for a revocation list with a million entries
 
     private SmallFile() {}
 
-    /** Operators see the name of this class as the reason. */
+    /**
+     * Thrown if the path is a directory, pipe or device. The exception needs no message, because the error shown to the
+     * operator uses the name of this class as the reason.
+     */
     private static final class NotARegularFile extends IOException {}
 
     private static final class FileTooLarge extends IOException {}
 
-    /** @throws IOException if it cannot be read; its class's simple name says why */
+    /** @throws IOException if the file cannot be read; the simple name of the exception class gives the reason */
     public static byte[] bytes(Path file) throws IOException {
         if (!Files.exists(file)) {
             throw new java.nio.file.NoSuchFileException(file.toString());
@@ -28,8 +31,8 @@ public final class SmallFile {
             throw new NotARegularFile();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-            if (bytes.length > MOST_BYTES) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
                 throw new FileTooLarge();
             }
             return bytes;

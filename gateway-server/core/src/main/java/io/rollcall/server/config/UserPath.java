@@ -5,31 +5,34 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /**
- * Parses paths that people write on a command line or in a file. The JVM encodes file names by the locale it was
- * started in; with {@code LC_ALL=C}, which services often have, it supports only ASCII.
+ * Parses paths from the command line or the configuration file, and explains encoding errors. The JVM encodes file
+ * names according to the locale in which it was started. With {@code LC_ALL=C}, which is common for services, the JVM
+ * supports only ASCII file names.
  */
 public final class UserPath {
-    private static final String UNMAPPABLE = "unmappable characters"; // the JDK's wording
+    /** Part of the JDK's error message for a path that cannot be encoded. */
+    private static final String UNMAPPABLE = "unmappable characters";
 
     private UserPath() {}
 
     /**
      * Parses a path, relative to the working directory unless it is absolute.
      *
-     * @throws IllegalArgumentException if this process cannot encode it; the message says what to do, but does not
+     * @throws IllegalArgumentException if this process cannot encode the path; the message gives a remedy but does not
      *     quote the path
      */
     public static Path of(String text) {
         Path path = parse(text);
-        if (!path.isAbsolute() && !isNameable(System.getProperty("user.dir", ""))) {
-            throw new IllegalArgumentException(notIn("relative to a directory whose name has characters"));
+        if (!path.isAbsolute() && !isEncodable(System.getProperty("user.dir", ""))) {
+            throw new IllegalArgumentException(
+                    encodingError("the path is relative, and the working directory's name has characters"));
         }
         return path;
     }
 
-    /** Parses a path relative to {@code folder}. */
-    static Path in(Path folder, String text) {
-        return folder.resolve(parse(text));
+    /** Parses a path and resolves it against the given directory. */
+    static Path in(Path directory, String text) {
+        return directory.resolve(parse(text));
     }
 
     private static Path parse(String text) {
@@ -37,11 +40,14 @@ public final class UserPath {
             return Path.of(text);
         } catch (InvalidPathException e) {
             throw new IllegalArgumentException(
-                    e.getReason().contains(UNMAPPABLE) ? notIn("characters") : "expected a path: " + e.getReason(), e);
+                    e.getReason().contains(UNMAPPABLE)
+                            ? encodingError("the path has characters")
+                            : "expected a path: " + e.getReason(),
+                    e);
         }
     }
 
-    private static boolean isNameable(String directory) {
+    private static boolean isEncodable(String directory) {
         try {
             return Files.isDirectory(Path.of(directory));
         } catch (InvalidPathException e) {
@@ -49,8 +55,8 @@ public final class UserPath {
         }
     }
 
-    private static String notIn(String what) {
-        return what + " that this process cannot name files with, in the encoding "
-                + System.getProperty("sun.jnu.encoding") + " of its locale; start it with LC_ALL=C.UTF-8";
+    private static String encodingError(String subject) {
+        return subject + " that cannot be represented in the file name encoding "
+                + System.getProperty("sun.jnu.encoding") + " of the current locale; set LC_ALL=C.UTF-8";
     }
 }

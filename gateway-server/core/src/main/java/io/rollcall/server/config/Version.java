@@ -4,7 +4,7 @@ package io.rollcall.server.config;
 public final class Version {
     private Version() {}
 
-    /** The version in the jar's manifest; {@code dev} when run from classes. */
+    /** Returns the version from the jar manifest, or {@code dev} when running from a class directory. */
     public static String current() {
         String version = Version.class.getPackage().getImplementationVersion();
         return version == null ? "dev" : version;

@@ -1,4 +1,6 @@
-/** The configuration: one table of settings, read from a file and the command line. */
+/**
+ * The gateway configuration: the declarations of all settings, and their parsing from a YAML file and the command line.
+ */
 @NullMarked
 package io.rollcall.server.config;
 

@@ -12,26 +12,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes administrators' decisions about who and how much is admitted.
+ * Applies two kinds of changes that administrators make in the console: blocking or unblocking a certificate, and
+ * overriding a quota.
  *
- * <pre>
- *   block, unblock        ─▶ {@link StoredCertificateBlocks} ─▶ the namespace's trust policy is renewed: every open
- *                                                             connection is validated again, as after a new revocation list
- *   change, restore quota ─▶ {@link StoredQuotaOverrides} ────▶ {@link NamespaceQuotas}
- * </pre>
+ * <p>Blocked certificates are saved in {@link StoredCertificateBlocks}. After each such change, the namespace's trust
+ * policy is rebuilt and every open connection is validated again. Quota overrides are saved in
+ * {@link StoredQuotaOverrides} and take effect through {@link NamespaceQuotas}.
  *
- * Thread-safe; one change at a time.
+ * <p>This class is thread-safe and applies one change at a time.
  */
 public final class AdmissionConsole implements ConsoleAdmission {
-    /** More belong on the namespace's revocation list. */
-    static final int MOST_BLOCKS = 1_000;
+    /**
+     * The maximum number of blocked certificates per namespace. To reject more certificates, administrators should use
+     * the namespace's revocation list.
+     */
+    static final int MAX_BLOCKS = 1_000;
 
     private final StoredCertificateBlocks blocks;
     private final StoredQuotaOverrides overrides;
     private final NamespaceQuotas quotas;
     private final Clock clock;
 
-    /** @param quotas that {@code overrides} override */
+    /** @param quotas the quotas to which {@code overrides} apply */
     public AdmissionConsole(
             StoredCertificateBlocks blocks, StoredQuotaOverrides overrides, NamespaceQuotas quotas, Clock clock) {
         this.blocks = blocks;
@@ -46,50 +48,51 @@ public final class AdmissionConsole implements ConsoleAdmission {
     }
 
     @Override
-    public synchronized void block(Actor by, MemberCertificate certificate, String because)
+    public synchronized void block(Actor actor, MemberCertificate certificate, String reason)
             throws IOException, ActionRefusedException {
         String namespace = certificate.namespace();
         requireKnown(namespace);
-        Optional<CertificateBlock> present = blocks.find(certificate);
-        if (present.isPresent()) {
-            throw refused("it is blocked already, by " + present.get().by());
+        Optional<CertificateBlock> existing = blocks.find(certificate);
+        if (existing.isPresent()) {
+            throw refused(
+                    "the certificate was already blocked by " + existing.get().by());
         }
         int count = blocks.count(namespace);
-        if (count >= MOST_BLOCKS) {
-            throw refused(count + " certificates of " + namespace + " are blocked (expected: fewer than " + MOST_BLOCKS
-                    + "); unblock those that have ended, or use the namespace's revocation list");
+        if (count >= MAX_BLOCKS) {
+            throw refused(namespace + " already has " + count + " blocked certificates, and the limit is " + MAX_BLOCKS
+                    + "; unblock certificates that have expired, or revoke this certificate in the namespace's CRL");
         }
-        blocks.add(new CertificateBlock(certificate, by.user(), clock.instant(), because));
+        blocks.add(new CertificateBlock(certificate, actor.user(), clock.instant(), reason));
     }
 
     @Override
     public synchronized void unblock(MemberCertificate certificate) throws IOException, ActionRefusedException {
         if (blocks.find(certificate).isEmpty()) {
-            throw refused("it is not blocked");
+            throw refused("the certificate is not blocked");
         }
         blocks.remove(certificate);
     }
 
     @Override
-    public synchronized void changeQuota(Actor by, String namespace, String quota, String value, String because)
+    public synchronized void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
             throws IOException, ActionRefusedException {
         NamespaceName name = requireKnown(namespace);
         Setting<?> setting = Setting.quotas().stream()
-                .filter(one -> one.name().equals(quota))
+                .filter(candidate -> candidate.name().equals(quota))
                 .findFirst()
-                .orElseThrow(() -> refused("there is no quota " + quota));
+                .orElseThrow(() -> refused("there is no quota named " + quota));
         try {
             var unused = quotas.configured(name).withText(setting, value);
         } catch (IllegalArgumentException e) {
             throw refused(quota + ": '" + value + "' (" + e.getMessage() + ")");
         }
-        overrides.put(new QuotaChange(namespace, quota, value, by.user(), clock.instant(), because));
+        overrides.put(new QuotaChange(namespace, quota, value, actor.user(), clock.instant(), reason));
     }
 
     @Override
     public synchronized void restoreQuota(String namespace, String quota) throws IOException, ActionRefusedException {
         if (overrides.find(namespace, quota).isEmpty()) {
-            throw refused("the configured value is in force");
+            throw refused("the quota has no console override to remove");
         }
         overrides.remove(namespace, quota);
     }
@@ -97,10 +100,10 @@ public final class AdmissionConsole implements ConsoleAdmission {
     private NamespaceName requireKnown(String namespace) throws ActionRefusedException {
         return NamespaceName.parse(namespace)
                 .filter(quotas::isKnown)
-                .orElseThrow(() -> refused("there is no namespace " + namespace));
+                .orElseThrow(() -> refused("there is no namespace named " + namespace));
     }
 
-    private static ActionRefusedException refused(String why) {
-        return new ActionRefusedException("Nothing was changed: " + why + ".");
+    private static ActionRefusedException refused(String message) {
+        return new ActionRefusedException("Nothing was changed: " + message + ".");
     }
 }

@@ -1,11 +1,11 @@
 package io.rollcall.server.console;
 
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.server.alarm.Alarm;
 import io.rollcall.server.leader.LeaderConflict;
 import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.liveness.MassSilence;
+import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -16,79 +16,90 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the parts of a namespace's state that an administrator should look at, the worst first. */
+/** Finds the conditions in a namespace that need an administrator's attention, most severe first. */
 final class AttentionRules {
     private AttentionRules() {}
 
-    static List<Attention> of(
+    static List<Issue> of(
             NamespaceState state,
-            Optional<MassSilence> massSilence,
+            Optional<MassFailure> massFailure,
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms) {
-        List<Attention> found = new ArrayList<>();
+        List<Issue> found = new ArrayList<>();
         alarms.forEach(alarm -> found.add(of(alarm, "")));
         storeFailure.map(AttentionRules::unwritable).ifPresent(found::add);
         LeaderRegister leader = state.leader();
         LeaderConflict conflict = leader.conflict();
         if (conflict != null) {
-            found.add(new Attention(
+            found.add(new Issue(
                     Severity.PROBLEM,
                     "node " + conflict.claimant() + " was reported as a second leader of term " + conflict.term(),
                     conflict.since(),
-                    "the gateway refuses it and keeps node " + leader.elected(),
-                    "compare the logs of both nodes: two clusters may have formed, or one node lost its votes"));
+                    "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
+                    "compare the logs of both nodes; two clusters may have formed, or a node may have lost"
+                            + " its Raft state and voted twice"));
         }
-        if (isFounderLost(state)) {
-            found.add(new Attention(
-                    Severity.PROBLEM,
-                    "the founder was lost before anybody reported a leader",
-                    leader.since(),
-                    "nobody is told to found the cluster again, so that it cannot be founded twice",
-                    "see whether the members elect a leader; if the cluster never came to be, reset its bootstrap"));
+        if (isBootstrapNodeLost(state)) {
+            found.add(
+                    new Issue(
+                            Severity.PROBLEM,
+                            "the bootstrap node was lost before any leader was reported",
+                            leader.since(),
+                            "the gateway will not choose a new bootstrap node, because that could create a second cluster",
+                            "check whether the remaining nodes elect a leader; if the cluster was never created, click"
+                                    + " 'Reset bootstrap' on the namespace's page so that another node can create the cluster"));
         } else if (leader.term() > 0 && leader.leader() == null && state.liveCount() > 0) {
-            found.add(new Attention(
+            found.add(new Issue(
                     Severity.PROBLEM,
-                    "no leader since term " + leader.term(),
+                    "the cluster has had no leader since term " + leader.term(),
                     leader.since(),
-                    "nodes that ask are told that no leader is known",
-                    "look at the members' logs if they do not elect one within a few seconds"));
+                    "clients that look up the leader get an empty result",
+                    "if no leader is elected within a few seconds, check the nodes' logs"));
         }
-        massSilence.map(AttentionRules::silent).ifPresent(found::add);
+        massFailure.map(AttentionRules::ofMassFailure).ifPresent(found::add);
         if (state.failed() > 0) {
-            found.add(new Attention(
+            found.add(new Issue(
                     Severity.WARNING,
                     state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed",
                     firstFailure(state),
-                    "they are no longer listed to other nodes, and will be forgotten in a while",
-                    "restart them, or remove them if they are gone for good"));
+                    "failed nodes are omitted from the node list that other nodes receive, and are eventually removed",
+                    "restart the failed nodes, or remove them if they are permanently gone"));
         }
         return found;
     }
 
-    /** @param whose prefix of the alarm's text; empty where it is clear */
-    static Attention of(Alarm alarm, String whose) {
-        return new Attention(
-                Severity.PROBLEM, whose + alarm.what(), alarm.since(), alarm.consequence(), alarm.remedy());
+    /**
+     * Converts an alarm to an issue for the console.
+     *
+     * @param prefix text that is prepended to the issue's summary to show what the alarm is about, such as
+     *     {@code "gateway: "}. It may be empty.
+     */
+    static Issue of(Alarm alarm, String prefix) {
+        return new Issue(
+                Severity.PROBLEM, prefix + alarm.problem(), alarm.since(), alarm.consequence(), alarm.remedy());
     }
 
-    private static Attention unwritable(StoreHealth.Failure failure) {
-        return new Attention(
+    private static Issue unwritable(StoreHealth.Failure failure) {
+        return new Issue(
                 Severity.PROBLEM,
                 "changes cannot be stored",
                 failure.since(),
-                "nodes that register, leave or report a leader are refused; lists and heartbeats go on, and no lease runs"
-                        + " out meanwhile",
-                failure.why());
+                "registrations, removals and leader reports are refused; reads and heartbeats continue,"
+                        + " and no leases expire in the meantime",
+                failure.reason());
     }
 
-    private static Attention silent(MassSilence silence) {
-        return new Attention(
+    private static Issue ofMassFailure(MassFailure failure) {
+        return new Issue(
                 Severity.PROBLEM,
-                silence.silent() + " of " + silence.of() + " nodes fell silent at once",
-                silence.since(),
-                "they are suspected, and instead of all at once the gateway gives up one in a hundred at a time; "
-                        + silence.waiting() + " are waiting, and each is active again as soon as it is heard",
-                "look at the network between these nodes and the gateway before you look at the nodes");
+                failure.unresponsive() + " of " + failure.total()
+                        + " nodes stopped sending heartbeats at the same time",
+                failure.since(),
+                "these nodes are marked as suspected, and "
+                        + failure.overdue()
+                        + " of them have exceeded node-timeout; because the cause may be a network"
+                        + " failure, the gateway expires only 1% of the namespace's nodes at a time",
+                "first check the network between these nodes and the gateway, then the nodes themselves");
     }
 
     private static Instant firstFailure(NamespaceState state) {
@@ -99,13 +110,17 @@ final class AttentionRules {
                 .orElse(state.leader().since());
     }
 
-    /** The founder's lease ended after another node was told to join, and no node had reported a leader (B4). */
-    private static boolean isFounderLost(NamespaceState state) {
-        Session founder = state.bootstrap().founder();
+    /**
+     * Returns whether the cluster has lost its bootstrap node. This is the case if the bootstrap was confirmed, the
+     * bootstrap node's session has ended, and no leader has been reported yet. After a bootstrap is confirmed, the
+     * gateway does not choose another bootstrap node (B4).
+     */
+    private static boolean isBootstrapNodeLost(NamespaceState state) {
+        Session bootstrapNode = state.bootstrap().bootstrapNode();
         return state.bootstrap().confirmed()
-                && founder != null
+                && bootstrapNode != null
                 && state.leader().term() == 0
                 && state.leader().leader() == null
-                && state.live(founder).isEmpty();
+                && state.live(bootstrapNode).isEmpty();
     }
 }

@@ -12,32 +12,39 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Notifies the console of namespaces that changed. Listens to the registry before the console exists. Thread-safe. */
+/**
+ * Notifies the console when a namespace changes. This listener is separate from the console because it must be
+ * registered with the registry before the console is created. The console subscribes to this listener later.
+ * Thread-safe.
+ */
 public final class ConsoleChanges implements RegistryListener {
     private final Set<Consumer<String>> listeners = ConcurrentHashMap.newKeySet();
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-        tell(namespace.value());
+        notifyListeners(namespace.value());
     }
 
     @Override
     public void end(NamespaceName namespace) {
-        tell(namespace.value());
+        notifyListeners(namespace.value());
     }
 
-    /** Reports an alarm or event, of a namespace or of the gateway as a whole, that changes no registry. */
+    /**
+     * Notifies the console of a new alarm, or of a new audit event other than a registry change. The {@code namespace}
+     * argument is empty if the alarm or event concerns the whole gateway.
+     */
     public void reported(Optional<NamespaceName> namespace) {
-        tell(namespace.map(NamespaceName::value).orElse(ConsoleBackend.GATEWAY));
+        notifyListeners(namespace.map(NamespaceName::value).orElse(ConsoleBackend.GATEWAY));
     }
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-        tell(namespace.value());
+        notifyListeners(namespace.value());
     }
 
-    private void tell(String whose) {
-        listeners.forEach(listener -> listener.accept(whose));
+    private void notifyListeners(String scope) {
+        listeners.forEach(listener -> listener.accept(scope));
     }
 
     Subscription subscribe(Consumer<String> listener) {

@@ -1,30 +1,38 @@
 package io.rollcall.server.console;
 
-import io.rollcall.adminui.ThreadWatch;
-import io.rollcall.server.watchdog.CheckIn;
+import io.rollcall.adminui.ThreadMonitor;
 import io.rollcall.server.watchdog.OutOfMemory;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 
-/** Reports the console's threads to the watchdog. */
-public final class ConsoleThreads implements ThreadWatch {
-    private final CheckIn live = new CheckIn("console-live");
+/**
+ * Lets the gateway's watchdog monitor the console's live-update thread, and handles out-of-memory errors on console
+ * threads.
+ */
+public final class ConsoleThreads implements ThreadMonitor {
+    private final ThreadHeartbeat liveUpdatesHeartbeat = new ThreadHeartbeat("console-live");
 
-    /** The check-in of the thread that sends changes to pages. */
-    public CheckIn checkIn() {
-        return live;
+    /**
+     * Returns the heartbeat of the thread that pushes live updates to browsers. The watchdog monitors this heartbeat to
+     * detect that the thread has hung.
+     */
+    public ThreadHeartbeat threadHeartbeat() {
+        return liveUpdatesHeartbeat;
     }
 
     @Override
-    public void cameRound() {
-        live.here();
+    public void heartbeat() {
+        liveUpdatesHeartbeat.beat();
     }
 
     @Override
     public void failed(Throwable thrown) {
-        OutOfMemory.endProcessIf(thrown);
+        OutOfMemory.exitIfOutOfMemory(thrown);
     }
 
     @Override
     public void requestFailed(Error error) {
-        var unused = OutOfMemory.endProcessOrRefuse(error); // the response is a 500 either way
+        // exitOrRefuse() exits the process if the heap is exhausted, and returns true if only off-heap memory ran out.
+        // The result is ignored here, because the console always responds with HTTP 500.
+        var unused = OutOfMemory.exitOrRefuse(error);
     }
 }

@@ -1,18 +1,18 @@
 package io.rollcall.server.console;
 
+import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.ConnectionView;
-import io.rollcall.adminui.ConsoleReports.CredentialLife;
 import io.rollcall.adminui.ConsoleReports.TokenView;
-import io.rollcall.server.identity.CertificateFacts;
-import io.rollcall.server.identity.ConnectionFacts;
+import io.rollcall.server.identity.CertificateInfo;
+import io.rollcall.server.identity.ConnectionInfo;
 
-/** Converts what identity knows of credentials to what the console shows. */
+/** Converts connection and certificate details to the console's view types. */
 final class CredentialViews {
     private CredentialViews() {}
 
-    static ConnectionView of(ConnectionFacts connection) {
-        CertificateFacts certificate = connection.certificate();
+    static ConnectionView of(ConnectionInfo connection) {
+        CertificateInfo certificate = connection.certificate();
         return new ConnectionView(
                 connection.address(),
                 new CertificateView(
@@ -21,14 +21,16 @@ final class CredentialViews {
                         certificate.issuer(),
                         certificate.serial(),
                         certificate.fingerprint(),
-                        certificate.from(),
-                        certificate.until()),
-                connection.token().map(token -> new TokenView(token.id(), token.until())));
+                        certificate.notBefore(),
+                        certificate.notAfter()),
+                connection.token().map(token -> new TokenView(token.id(), token.validUntil())));
     }
 
-    /** @param owner the namespace; empty: the gateway */
-    static CredentialLife life(String owner, CertificateFacts certificate) {
-        return new CredentialLife(
-                owner, certificate.subject(), certificate.serial(), certificate.from(), certificate.until());
+    /**
+     * @param owner the namespace that the certificate belongs to, or an empty string for the gateway's own certificate
+     */
+    static CertificateValidity validity(String owner, CertificateInfo certificate) {
+        return new CertificateValidity(
+                owner, certificate.subject(), certificate.serial(), certificate.notBefore(), certificate.notAfter());
     }
 }

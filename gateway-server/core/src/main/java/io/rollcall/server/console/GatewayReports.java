@@ -6,10 +6,9 @@ import io.rollcall.server.audit.Audit;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.identity.Caller.NodeCaller;
-import io.rollcall.server.identity.CertificateFacts;
+import io.rollcall.server.identity.CertificateInfo;
 import io.rollcall.server.identity.Connections;
 import io.rollcall.server.identity.TrustPolicies;
-import io.rollcall.server.mesh.MeshFace;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -17,16 +16,21 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.xds.XdsApi;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Reports on single nodes, quotas, credentials and events, from what is in memory. Thread-safe. */
+/** Builds the console's reports on nodes, quotas, credentials and events from in-memory state. Thread-safe. */
 public final class GatewayReports implements ConsoleReports {
-    /** The lease begins when the registration is committed, shortly after its time was taken. */
-    private static final int REGISTRATION_MILLIS = 250;
+    /**
+     * A lease renewal within this time after a node's registration is not counted as a heartbeat. Registering a node
+     * starts its lease slightly after the recorded registration time. Without this margin, the start of the lease would
+     * be mistaken for the node's first heartbeat.
+     */
+    private static final int REGISTRATION_MARGIN_MILLIS = 250;
 
     private final Registry registry;
     private final NodeViews views;
@@ -34,18 +38,18 @@ public final class GatewayReports implements ConsoleReports {
     private final HeartbeatRecorder heartbeats;
     private final QuotaUsage quotas;
     private final Credentials credentials;
-    private final MeshFace mesh;
+    private final XdsApi xds;
     private final Audit audit;
-    private final Supplier<SharedStore> sharedStore;
+    private final Supplier<GatewayClusterView> gatewayCluster;
 
     /**
-     * The sources of what is known of credentials.
+     * The components that supply certificate and token information for the reports.
      *
-     * @param own the certificates of the nodes' port
+     * @param own supplies the certificates that the gateway presents on the node port
      */
-    public record Credentials(Connections connections, TrustPolicies policies, Supplier<List<CertificateFacts>> own) {}
+    public record Credentials(Connections connections, TrustPolicies policies, Supplier<List<CertificateInfo>> own) {}
 
-    /** @param sharedStore that gateways share */
+    /** @param gatewayCluster supplies the status of the store that is shared by all gateways in the gateway cluster */
     public GatewayReports(
             Registry registry,
             NodeViews views,
@@ -53,22 +57,22 @@ public final class GatewayReports implements ConsoleReports {
             HeartbeatRecorder heartbeats,
             QuotaUsage quotas,
             Credentials credentials,
-            MeshFace mesh,
+            XdsApi xds,
             Audit audit,
-            Supplier<SharedStore> sharedStore) {
+            Supplier<GatewayClusterView> gatewayCluster) {
         this.registry = registry;
         this.views = views;
         this.settings = settings;
         this.heartbeats = heartbeats;
         this.quotas = quotas;
         this.credentials = credentials;
-        this.mesh = mesh;
+        this.xds = xds;
         this.audit = audit;
-        this.sharedStore = sharedStore;
+        this.gatewayCluster = gatewayCluster;
     }
 
     @Override
-    public List<QuotaUse> quotas(String namespace) {
+    public List<QuotaReport> quotas(String namespace) {
         return find(namespace)
                 .map(found -> quotas.of(found.name(), found.state()))
                 .orElse(List.of());
@@ -111,7 +115,7 @@ public final class GatewayReports implements ConsoleReports {
     }
 
     @Override
-    public JoinReport joining(String namespace, int id) {
+    public JoinReport joinReport(String namespace, int id) {
         Optional<NamespaceRegistry> found = find(namespace);
         Optional<NodeId> nodeId = nodeId(id);
         if (found.isEmpty() || nodeId.isEmpty()) {
@@ -125,7 +129,8 @@ public final class GatewayReports implements ConsoleReports {
                 connections.isEmpty() ? Optional.empty() : Optional.of(connections.get(connections.size() - 1)),
                 live.map(Node::joinedAt),
                 live.map(node -> views.of(name, state, node).lastSeen())
-                        .filter(heard -> heard.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MILLIS))));
+                        .filter(lastSeen ->
+                                lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))));
     }
 
     @Override
@@ -134,32 +139,32 @@ public final class GatewayReports implements ConsoleReports {
     }
 
     @Override
-    public Optional<CheckedLines> checkedLines() {
-        return audit.checkedLines();
+    public Optional<VerifiedLines> verifiedLines() {
+        return audit.verifiedLines();
     }
 
     @Override
-    public List<CredentialLife> credentials() {
-        Stream<CredentialLife> own =
-                credentials.own().get().stream().map(certificate -> CredentialViews.life("", certificate));
-        Stream<CredentialLife> authorities = credentials.policies().served().stream()
+    public List<CertificateValidity> credentials() {
+        Stream<CertificateValidity> own =
+                credentials.own().get().stream().map(certificate -> CredentialViews.validity("", certificate));
+        Stream<CertificateValidity> authorities = credentials.policies().served().stream()
                 .flatMap(namespace -> credentials.policies().authorities(namespace).stream()
-                        .map(certificate -> CredentialViews.life(namespace.value(), certificate)));
+                        .map(certificate -> CredentialViews.validity(namespace.value(), certificate)));
         return Stream.concat(own, authorities)
-                .sorted(Comparator.comparing(CredentialLife::until))
+                .sorted(Comparator.comparing(CertificateValidity::expiresAt))
                 .toList();
     }
 
     @Override
-    public SharedStore sharedStore() {
-        return sharedStore.get();
+    public GatewayClusterView gatewayCluster() {
+        return gatewayCluster.get();
     }
 
     @Override
-    public MeshReport mesh(String namespace) {
+    public XdsReport xds(String namespace) {
         return find(namespace)
-                .map(found -> MeshViews.of(mesh.status(found.name())))
-                .orElse(MeshReport.NOTHING);
+                .map(found -> XdsViews.of(xds.status(found.name())))
+                .orElse(XdsReport.EMPTY);
     }
 
     @Override

@@ -18,21 +18,25 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the heartbeats of nodes whose page was open within the last hour, at most {@value #MOST_NODES} nodes. It looks
- * at their leases a few times a second, so that heartbeats themselves cost nothing more; of several within {@link
- * #PERIOD} it sees the last.
+ * Records the heartbeat times of up to {@value #MAX_NODES} nodes. A node is recorded only if someone has viewed its
+ * console page within the last hour. Instead of intercepting heartbeats, this class periodically reads the nodes'
+ * leases, so it adds no cost to heartbeat processing. If a node sends several heartbeats within one {@link #PERIOD},
+ * only the last is recorded.
  *
- * <p>Threads: one calls {@link #look}; any asks for recordings.
+ * <p>One thread calls {@link #poll}, and any thread may read the recordings.
  */
 public final class HeartbeatRecorder {
-    /** How often {@link #look} should be called. */
+    /** The interval at which {@link #poll} should be called. */
     public static final Duration PERIOD = Duration.ofMillis(250);
 
-    static final Duration KEPT = Duration.ofHours(1);
-    private static final int MOST_NODES = 500;
-    private static final int MOST_HEARTBEATS = 1_024;
-    /** The clock is read twice for one heartbeat; two that are closer to each other are the same. */
-    private static final long SAME_NANOS = Duration.ofMillis(20).toNanos();
+    static final Duration RETENTION = Duration.ofHours(1);
+    private static final int MAX_NODES = 500;
+    private static final int MAX_HEARTBEATS = 1_024;
+    /**
+     * Heartbeat times that are closer together than this are treated as the same heartbeat. Each poll derives the time
+     * of a node's last heartbeat from the heartbeat's age, so the computed time varies slightly between polls.
+     */
+    private static final long DUPLICATE_TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final LeaseKeeper leases;
     private final BiFunction<NamespaceName, NodeId, @Nullable Session> sessions;
@@ -42,7 +46,7 @@ public final class HeartbeatRecorder {
 
     private record Watched(NamespaceName namespace, NodeId node) {}
 
-    /** Guarded by itself. */
+    /** The recorded heartbeats of one node, guarded by the instance's monitor. */
     private static final class Recording {
         private final Instant since;
         private final Deque<Instant> times = new ArrayDeque<>();
@@ -52,13 +56,13 @@ public final class HeartbeatRecorder {
             this.since = since;
         }
 
-        synchronized void heard(long beat, Instant at) {
-            if (times.isEmpty() || beat - last > SAME_NANOS) {
-                last = beat;
+        synchronized void add(long heartbeatNanos, Instant at) {
+            if (times.isEmpty() || heartbeatNanos - last > DUPLICATE_TOLERANCE_NANOS) {
+                last = heartbeatNanos;
                 times.add(at);
             }
-            while (times.size() > MOST_HEARTBEATS
-                    || (!times.isEmpty() && times.getFirst().isBefore(at.minus(KEPT)))) {
+            while (times.size() > MAX_HEARTBEATS
+                    || (!times.isEmpty() && times.getFirst().isBefore(at.minus(RETENTION)))) {
                 times.remove();
             }
         }
@@ -68,7 +72,7 @@ public final class HeartbeatRecorder {
         }
     }
 
-    /** @param sessions returns a node's current session; null: it is not registered */
+    /** @param sessions returns a node's current session, or null if the node is not registered */
     public HeartbeatRecorder(
             LeaseKeeper leases,
             BiFunction<NamespaceName, NodeId, @Nullable Session> sessions,
@@ -79,30 +83,33 @@ public final class HeartbeatRecorder {
         this.ticker = ticker;
         this.clock = clock;
         this.recordings = Caffeine.newBuilder()
-                .maximumSize(MOST_NODES)
-                .expireAfterAccess(KEPT)
+                .maximumSize(MAX_NODES)
+                .expireAfterAccess(RETENTION)
                 .ticker(ticker::nanos)
                 .build();
     }
 
-    /** Returns what was recorded of a node, and goes on for another hour. */
+    /**
+     * Returns the recorded heartbeats of a node. Calling this method starts recording the node if necessary, and
+     * recording continues until one hour after the last call.
+     */
     Heartbeats of(NamespaceName namespace, NodeId node) {
         Recording recording = recordings.get(new Watched(namespace, node), watched -> new Recording(clock.instant()));
-        look(new Watched(namespace, node), recording);
+        poll(new Watched(namespace, node), recording);
         return recording.heartbeats();
     }
 
-    /** Looks for new heartbeats. Returns at once. */
-    public void look() {
-        recordings.asMap().forEach(this::look); // a look at the map's entries does not prolong them
+    /** Polls for new heartbeats. Does not block. */
+    public void poll() {
+        recordings.asMap().forEach(this::poll); // iterating does not reset the entries' one-hour expiry
     }
 
-    private void look(Watched watched, Recording recording) {
+    private void poll(Watched watched, Recording recording) {
         Session session = sessions.apply(watched.namespace(), watched.node());
         if (session != null) {
-            leases.silence(watched.namespace(), session)
-                    .ifPresent(silence -> recording.heard(
-                            ticker.nanos() - silence.toNanos(), clock.instant().minus(silence)));
+            leases.timeSinceHeartbeat(watched.namespace(), session)
+                    .ifPresent(elapsed -> recording.add(
+                            ticker.nanos() - elapsed.toNanos(), clock.instant().minus(elapsed)));
         }
     }
 }

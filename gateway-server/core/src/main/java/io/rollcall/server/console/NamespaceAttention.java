@@ -2,10 +2,10 @@ package io.rollcall.server.console;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.server.alarm.Alarm;
 import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.liveness.MassSilence;
+import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.StoreHealth;
@@ -14,37 +14,43 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Applies {@link AttentionRules}, which may look at every node, once for each state of a namespace that is shown.
- * Thread-safe.
+ * Caches the issues that {@link AttentionRules} finds in each snapshot of a namespace's state, because finding the
+ * issues may require scanning every node. Thread-safe.
  */
 final class NamespaceAttention {
-    private final Function<NamespaceName, Optional<MassSilence>> massSilence;
+    private final Function<NamespaceName, Optional<MassFailure>> massFailure;
     private final StoreHealth store;
     private final Alarms alarms;
-    /** By identity; an entry goes with its state. */
-    private final Cache<NamespaceState, Found> found =
+    /**
+     * The cached result for each namespace state. Keys are weak and compared by identity, so an entry is dropped when
+     * its state is garbage collected.
+     */
+    private final Cache<NamespaceState, CachedResult> cache =
             Caffeine.newBuilder().weakKeys().build();
 
-    NamespaceAttention(Function<NamespaceName, Optional<MassSilence>> massSilence, StoreHealth store, Alarms alarms) {
-        this.massSilence = massSilence;
+    NamespaceAttention(Function<NamespaceName, Optional<MassFailure>> massFailure, StoreHealth store, Alarms alarms) {
+        this.massFailure = massFailure;
         this.store = store;
         this.alarms = alarms;
     }
 
-    /** What the rules look at beside the state. */
-    private record Circumstances(
-            Optional<MassSilence> massSilence, Optional<StoreHealth.Failure> storeFailure, List<Alarm> alarms) {}
+    /**
+     * The inputs to {@link AttentionRules} other than the namespace state. A cached result is recomputed when these
+     * inputs change.
+     */
+    private record Inputs(
+            Optional<MassFailure> massFailure, Optional<StoreHealth.Failure> storeFailure, List<Alarm> alarms) {}
 
-    private record Found(Circumstances circumstances, List<Attention> attention) {}
+    private record CachedResult(Inputs inputs, List<Issue> attention) {}
 
-    List<Attention> of(NamespaceName name, NamespaceState state) {
-        Circumstances now =
-                new Circumstances(massSilence.apply(name), store.failure(), alarms.about(Optional.of(name)));
-        Found known = found.getIfPresent(state);
-        if (known == null || !known.circumstances().equals(now)) {
-            known = new Found(now, AttentionRules.of(state, now.massSilence(), now.storeFailure(), now.alarms()));
-            found.put(state, known);
+    List<Issue> of(NamespaceName name, NamespaceState state) {
+        Inputs current = new Inputs(massFailure.apply(name), store.failure(), alarms.forNamespace(Optional.of(name)));
+        CachedResult cached = cache.getIfPresent(state);
+        if (cached == null || !cached.inputs().equals(current)) {
+            cached = new CachedResult(
+                    current, AttentionRules.of(state, current.massFailure(), current.storeFailure(), current.alarms()));
+            cache.put(state, cached);
         }
-        return known.attention();
+        return cached.attention();
     }
 }

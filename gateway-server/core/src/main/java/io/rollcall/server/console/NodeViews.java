@@ -12,7 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Converts nodes to what the console shows. */
+/** Converts the registry's nodes to the view objects that the console displays. */
 public record NodeViews(LeaseKeeper leases, LeaderClaims claims, Clock clock) {
 
     NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
@@ -24,7 +24,7 @@ public record NodeViews(LeaseKeeper leases, LeaderClaims claims, Clock clock) {
                 node.details().port(),
                 NodeState.valueOf(node.status().name()),
                 node.session().equals(state.leader().leader()),
-                node.session().equals(state.bootstrap().founder()),
+                node.session().equals(state.bootstrap().bootstrapNode()),
                 node.details().capabilities(),
                 node.details().metadata(),
                 node.joinedAt(),
@@ -36,6 +36,6 @@ public record NodeViews(LeaseKeeper leases, LeaderClaims claims, Clock clock) {
 
     private static LeaderClaim view(LeaderClaims.Claim claim, NamespaceState state) {
         return new LeaderClaim(
-                claim.leader().value(), claim.term(), claim.at(), claim.isOnRecord(state.leader()), claim.refusal());
+                claim.leader().value(), claim.term(), claim.at(), claim.agreesWith(state.leader()), claim.refusal());
     }
 }

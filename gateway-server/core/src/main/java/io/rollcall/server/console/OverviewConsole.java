@@ -16,21 +16,27 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The console's view of many nodes at once, and of the last hour. Thread-safe. */
+/**
+ * Supplies the data for the console's overview page. For each namespace, this is the fleet map (a grid of cells that
+ * represent the nodes) and the history of the last hour. Thread-safe.
+ */
 public final class OverviewConsole implements OverviewBackend {
     private final Registry registry;
     private final LastHour lastHour;
-    private final Supplier<Instant> certificateEnd;
+    private final Supplier<Instant> certificateExpiry;
 
-    /** By identity: cells are made once for each state that is looked at, and go with it. */
+    /**
+     * The grid cells for each snapshot of a namespace's state, cached when the snapshot is first viewed. Keys are weak
+     * and compared by identity, so an entry is dropped when its snapshot is garbage collected.
+     */
     private final Cache<NamespaceState, NodeCells> cells =
             Caffeine.newBuilder().weakKeys().build();
 
-    /** @param certificateEnd of the gateway's own certificate */
-    public OverviewConsole(Registry registry, LastHour lastHour, Supplier<Instant> certificateEnd) {
+    /** @param certificateExpiry supplies the expiration time of the gateway's own certificate */
+    public OverviewConsole(Registry registry, LastHour lastHour, Supplier<Instant> certificateExpiry) {
         this.registry = registry;
         this.lastHour = lastHour;
-        this.certificateEnd = certificateEnd;
+        this.certificateExpiry = certificateExpiry;
     }
 
     @Override
@@ -39,24 +45,24 @@ public final class OverviewConsole implements OverviewBackend {
     }
 
     private NodeCells cells(NamespaceState state, int nodesPerCell) {
-        NodeCells known = cells.getIfPresent(state);
-        if (known == null || known.nodesPerCell() != nodesPerCell) {
-            known = make(state, nodesPerCell);
-            cells.put(state, known);
+        NodeCells cached = cells.getIfPresent(state);
+        if (cached == null || cached.nodesPerCell() != nodesPerCell) {
+            cached = buildCells(state, nodesPerCell);
+            cells.put(state, cached);
         }
-        return known;
+        return cached;
     }
 
-    private static NodeCells make(NamespaceState state, int nodesPerCell) {
-        NodeCells.Builder made =
+    private static NodeCells buildCells(NamespaceState state, int nodesPerCell) {
+        NodeCells.Builder builder =
                 new NodeCells.Builder(nodesPerCell, state.nodes().size());
         for (Node node : state.nodes().values()) {
-            made.add(
+            builder.add(
                     node.id().value(),
                     NodeState.valueOf(node.status().name()),
                     node.session().equals(state.leader().leader()));
         }
-        return made.build();
+        return builder.build();
     }
 
     @Override
@@ -70,7 +76,7 @@ public final class OverviewConsole implements OverviewBackend {
     }
 
     @Override
-    public Instant certificateEnd() {
-        return certificateEnd.get();
+    public Instant certificateExpiry() {
+        return certificateExpiry.get();
     }
 }

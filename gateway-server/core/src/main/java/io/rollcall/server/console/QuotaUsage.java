@@ -1,6 +1,6 @@
 package io.rollcall.server.console;
 
-import io.rollcall.adminui.ConsoleReports.QuotaUse;
+import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.server.admission.OpenCalls;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
@@ -13,70 +13,70 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * The quotas of each namespace, and how much of them it uses. Of rates nothing is held that could be counted.
+ * Reports the quotas of each namespace and their current usage. For rate quotas, only the limit is reported.
  *
- * @param overrides of these quotas
- * @param connections that a namespace has open
- * @param watchers that a namespace has
- * @param calls that a namespace has open, with their memory
+ * @param overrides the quota changes made by administrators
+ * @param connections returns the number of open connections of a namespace
+ * @param watchers returns the number of watchers of a namespace
+ * @param calls returns how many calls are open in a namespace and how much memory they use
  */
 public record QuotaUsage(
         NamespaceQuotas quotas,
         StoredQuotaOverrides overrides,
         ToIntFunction<NamespaceName> connections,
         ToIntFunction<NamespaceName> watchers,
-        Function<NamespaceName, OpenCalls.Use> calls) {
+        Function<NamespaceName, OpenCalls.Usage> calls) {
 
-    List<QuotaUse> of(NamespaceName namespace, NamespaceState state) {
-        OpenCalls.Use use = calls.apply(namespace);
+    List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
+        OpenCalls.Usage use = calls.apply(namespace);
         Rows rows = new Rows(namespace, quotas.of(namespace), quotas.configured(namespace));
         return List.of(
                 rows.count("live nodes", Setting.QUOTA_NODES, state.liveCount()),
                 rows.count(
-                        "node ids of ended sessions",
+                        "previously used node IDs",
                         Setting.QUOTA_NODE_IDS,
                         state.endedSessions().byNode().size()),
                 rows.bytes("metadata", Setting.QUOTA_METADATA, state.detailBytes()),
                 rows.count("connections", Setting.QUOTA_CONNECTIONS, connections.applyAsInt(namespace)),
                 rows.count("watches", Setting.QUOTA_WATCHERS, watchers.applyAsInt(namespace)),
                 rows.count("open calls", Setting.QUOTA_CALLS, use.calls()),
-                rows.bytes("memory of calls", Setting.QUOTA_CALL_MEMORY, use.heldBytes()),
-                rows.bytes("unread replies", Setting.QUOTA_UNREAD, use.unreadBytes()),
-                rows.rate("changes a second", Setting.QUOTA_CHANGES),
-                rows.rate("changes a second of one node", Setting.QUOTA_MEMBER_CHANGES),
-                rows.rate("reads a second", Setting.QUOTA_READS));
+                rows.bytes("call memory", Setting.QUOTA_CALL_MEMORY, use.heldBytes()),
+                rows.bytes("buffered responses", Setting.QUOTA_BUFFERED_BYTES, use.bufferedBytes()),
+                rows.rate("writes per second", Setting.QUOTA_WRITE_RATE),
+                rows.rate("writes per second per node", Setting.QUOTA_NODE_WRITE_RATE),
+                rows.rate("reads per second", Setting.QUOTA_READ_RATE));
     }
 
-    /** Makes the rows of one namespace. */
+    /** Builds the table rows for one namespace. */
     private final class Rows {
         private final NamespaceName namespace;
-        private final Settings inForce;
+        private final Settings effective;
         private final Settings configured;
 
-        Rows(NamespaceName namespace, Settings inForce, Settings configured) {
+        Rows(NamespaceName namespace, Settings effective, Settings configured) {
             this.namespace = namespace;
-            this.inForce = inForce;
+            this.effective = effective;
             this.configured = configured;
         }
 
-        QuotaUse count(String what, Setting<Integer> setting, long used) {
-            return row(what, setting, OptionalLong.of(used), false);
+        QuotaReport count(String label, Setting<Integer> setting, long used) {
+            return row(label, setting, OptionalLong.of(used), false);
         }
 
-        QuotaUse bytes(String what, Setting<Long> setting, long used) {
-            return row(what, setting, OptionalLong.of(used), true);
+        QuotaReport bytes(String label, Setting<Long> setting, long used) {
+            return row(label, setting, OptionalLong.of(used), true);
         }
 
-        QuotaUse rate(String what, Setting<Integer> setting) {
-            return row(what, setting, OptionalLong.empty(), false);
+        QuotaReport rate(String label, Setting<Integer> setting) {
+            return row(label, setting, OptionalLong.empty(), false);
         }
 
-        private QuotaUse row(String what, Setting<? extends Number> setting, OptionalLong used, boolean isBytes) {
-            return new QuotaUse(
-                    what,
+        private QuotaReport row(String label, Setting<? extends Number> setting, OptionalLong used, boolean isBytes) {
+            return new QuotaReport(
+                    label,
                     setting.name(),
                     used,
-                    inForce.get(setting).longValue(),
+                    effective.get(setting).longValue(),
                     configured.get(setting).longValue(),
                     isBytes,
                     overrides.find(namespace.value(), setting.name()));

@@ -5,8 +5,8 @@ import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.BootstrapReset;
 import io.rollcall.peer.NodeRemoval;
-import io.rollcall.server.failure.Patience;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -22,61 +22,61 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Submits administrators' changes to the registry, as the services do with those of nodes and operators, or has the gateway
- * do so that decides. Thread-safe.
+ * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
+ * forwarded to that gateway instead. Thread-safe.
  */
 public final class RegistryActions implements ConsoleActions {
     private static final int DEADLINE_SECONDS = 10;
-    private static final String NO_ANSWER =
-            "The registry did not answer in time. It may still be done: look again in a while.";
+    private static final String TIMEOUT_MESSAGE =
+            "The registry did not respond in time. The change may still be applied, so check again shortly.";
 
     private final Registry registry;
-    private final DistantRegistry distant;
-    private final Patience patience;
+    private final RemoteRegistry remote;
+    private final NoOwnerRetry noOwnerRetry;
     private final Clock clock;
 
     /**
-     * @param distant asked where another gateway decides
-     * @param patience with which administrators wait for one that does
+     * @param remote forwards actions for namespaces that another gateway owns
+     * @param noOwnerRetry the retry policy for namespaces that currently have no owner
      */
-    public RegistryActions(Registry registry, DistantRegistry distant, Patience patience, Clock clock) {
+    public RegistryActions(Registry registry, RemoteRegistry remote, NoOwnerRetry noOwnerRetry, Clock clock) {
         this.registry = registry;
-        this.distant = distant;
-        this.patience = patience;
+        this.remote = remote;
+        this.noOwnerRetry = noOwnerRetry;
         this.clock = clock;
     }
 
     @Override
-    public void removeNode(Actor by, String namespace, int node) throws ActionRefusedException {
-        submit(action(by, namespace).setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
+    public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        submit(action(actor, namespace).setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
     }
 
     @Override
-    public void resetBootstrap(Actor by, String namespace, long epoch, boolean force, String because)
+    public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
             throws ActionRefusedException {
-        submit(action(by, namespace)
+        submit(action(actor, namespace)
                 .setResetBootstrap(BootstrapReset.newBuilder()
                         .setEpoch(epoch)
                         .setForce(force)
-                        .setBecause(because)));
+                        .setReason(reason)));
     }
 
-    private static AdministratorAction.Builder action(Actor by, String namespace) {
+    private static AdministratorAction.Builder action(Actor actor, String namespace) {
         return AdministratorAction.newBuilder()
                 .setNamespace(namespace)
-                .setUser(by.user())
-                .setAddress(by.address());
+                .setUser(actor.user())
+                .setAddress(actor.address());
     }
 
-    private void submit(AdministratorAction.Builder built) throws ActionRefusedException {
-        AdministratorAction action = built.build();
+    private void submit(AdministratorAction.Builder builder) throws ActionRefusedException {
+        AdministratorAction action = builder.build();
         NamespaceRegistry namespace = NamespaceName.parse(action.getNamespace())
                 .flatMap(registry::find)
                 .orElseThrow(
-                        () -> new ActionRefusedException("Nothing was changed: the namespace is not served any more."));
+                        () -> new ActionRefusedException("Nothing was changed: the namespace is no longer served."));
         try {
-            ActionOutcome outcome = patience.ask(
-                            () -> namespace.isDecidedHere() ? act(namespace, action) : distant.act(action))
+            ActionOutcome outcome = noOwnerRetry
+                    .execute(() -> namespace.isOwner() ? act(namespace, action) : remote.act(action))
                     .get(DEADLINE_SECONDS, TimeUnit.SECONDS);
             if (!outcome.getRefusal().isEmpty()) {
                 throw new ActionRefusedException(outcome.getRefusal());
@@ -86,48 +86,51 @@ public final class RegistryActions implements ConsoleActions {
                 throw new ActionRefusedException("Nothing was changed: " + refused.getMessage() + ".");
             }
             if (e.getCause() instanceof TimeoutException) {
-                throw new ActionRefusedException(NO_ANSWER);
+                throw new ActionRefusedException(TIMEOUT_MESSAGE);
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new ActionRefusedException(NO_ANSWER);
+            throw new ActionRefusedException(TIMEOUT_MESSAGE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ActionRefusedException("The gateway is shutting down. Look whether it was done when it is back.");
+            throw new ActionRefusedException(
+                    "The gateway is shutting down. After it restarts, check whether the change was applied.");
         }
     }
 
-    /** Does what an administrator asks for at another gateway's console. Fails where this one does not decide. */
+    /**
+     * Executes an action forwarded from another gateway's console. Fails if this gateway does not own the namespace.
+     */
     CompletableFuture<ActionOutcome> act(AdministratorAction action) {
         return act(registry.of(new NamespaceName(action.getNamespace())), action);
     }
 
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {
-        CallIdentity by = new CallIdentity(null, "console/" + action.getUser(), action.getAddress(), "", "");
+        CallIdentity identity = new CallIdentity(null, "console/" + action.getUser(), action.getAddress(), "", "");
         return switch (action.getActionCase()) {
             case REMOVE_NODE -> {
                 int node = action.getRemoveNode().getNodeId();
-                yield submit(namespace, by, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
-                        .thenApply(
-                                removal -> outcome(removal.found() ? "" : "Node " + node + " is not there any more."));
+                yield submit(namespace, identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
+                        .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
             }
             case RESET_BOOTSTRAP -> {
                 BootstrapReset reset = action.getResetBootstrap();
                 yield submit(
                                 namespace,
-                                by,
+                                identity,
                                 new ResetBootstrap(
-                                        reset.getForce(), reset.getEpoch(), reset.getBecause(), clock.instant()))
+                                        reset.getForce(), reset.getEpoch(), reset.getReason(), clock.instant()))
                         .thenApply(done -> outcome(""));
             }
             case ACTION_NOT_SET ->
-                CompletableFuture.completedFuture(
-                        outcome("Nothing was changed: the gateway that decides does not know this action yet."));
+                CompletableFuture.completedFuture(outcome(
+                        "Nothing was changed: the gateway that owns the namespace does not support this action."));
         };
     }
 
-    private static <R> CompletableFuture<R> submit(NamespaceRegistry to, CallIdentity by, Command<R> command) {
-        return to.submit(by, command);
+    private static <R> CompletableFuture<R> submit(
+            NamespaceRegistry namespace, CallIdentity identity, Command<R> command) {
+        return namespace.submit(identity, command);
     }
 
     private static ActionOutcome outcome(String refusal) {

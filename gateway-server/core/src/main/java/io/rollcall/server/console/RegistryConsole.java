@@ -9,7 +9,7 @@ import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.Version;
-import io.rollcall.server.liveness.MassSilence;
+import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -28,7 +28,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The console's view of the registry's in-memory state. Thread-safe; each answer comes from one snapshot. */
+/**
+ * Gives the console access to the registry's in-memory state. Thread-safe. The data returned for a namespace comes from
+ * a single snapshot of that namespace.
+ */
 public final class RegistryConsole implements ConsoleBackend {
     private final Registry registry;
     private final NodeViews views;
@@ -49,23 +52,24 @@ public final class RegistryConsole implements ConsoleBackend {
     /**
      * The health of the process.
      *
-     * @param isLive false: a thread that all calls share is stuck
-     * @param isServing false: it is shutting down, for whatever reason
+     * @param isLive returns false if one of the gateway's essential threads is hung
+     * @param isServing returns false once the gateway is shutting down, for any reason
      */
     public record ProcessHealth(BooleanSupplier isLive, BooleanSupplier isServing) {}
 
     /**
-     * Addresses as {@code host:port}.
+     * The addresses on which the gateway listens, each as {@code host:port}.
      *
-     * @param nodes where nodes connect
-     * @param browsers where browsers do
+     * @param nodes supplies the address that nodes connect to
+     * @param console supplies the address of the web console
      */
-    public record Addresses(Supplier<String> nodes, Supplier<String> browsers) {}
+    public record Addresses(Supplier<String> nodes, Supplier<String> console) {}
 
     /**
-     * @param massSilence whether a large part of a namespace is silent
-     * @param overview many nodes at once, and the last hour
-     * @param metrics in Prometheus' text format
+     * @param massFailure returns the details of a namespace's mass failure, or empty if there is none. A mass failure
+     *     means that a large fraction of the nodes have stopped sending heartbeats.
+     * @param overview supplies the data for the overview page: the grid of nodes and the history of the last hour
+     * @param metrics supplies the metrics in the Prometheus text format
      */
     public RegistryConsole(
             Registry registry,
@@ -73,7 +77,7 @@ public final class RegistryConsole implements ConsoleBackend {
             ConsoleReports reports,
             ConsoleActions actions,
             ConsoleAdmission admission,
-            Function<NamespaceName, Optional<MassSilence>> massSilence,
+            Function<NamespaceName, Optional<MassFailure>> massFailure,
             Settings settings,
             ConsoleChanges changes,
             Alarms alarms,
@@ -84,7 +88,7 @@ public final class RegistryConsole implements ConsoleBackend {
             Clock clock) {
         this.registry = registry;
         this.views = views;
-        this.attention = new NamespaceAttention(massSilence, registry.storeHealth(), alarms);
+        this.attention = new NamespaceAttention(massFailure, registry.storeHealth(), alarms);
         this.reports = reports;
         this.actions = actions;
         this.admission = admission;
@@ -101,11 +105,11 @@ public final class RegistryConsole implements ConsoleBackend {
 
     @Override
     public GatewayView gateway() {
-        Set<NamespaceName> shown =
+        Set<NamespaceName> served =
                 registry.all().stream().map(NamespaceRegistry::name).collect(Collectors.toSet());
-        List<Attention> ofGateway = alarms.all().stream()
+        List<Issue> gatewayAlarms = alarms.all().stream()
                 .filter(alarm ->
-                        alarm.subject().namespace().filter(shown::contains).isEmpty())
+                        alarm.subject().namespace().filter(served::contains).isEmpty())
                 .map(alarm -> AttentionRules.of(
                         alarm,
                         alarm.subject().namespace().map(name -> name + ": ").orElse("gateway: ")))
@@ -113,10 +117,10 @@ public final class RegistryConsole implements ConsoleBackend {
         return new GatewayView(
                 Version.current(),
                 addresses.nodes().get(),
-                addresses.browsers().get(),
+                addresses.console().get(),
                 startedAt,
                 Duration.between(startedAt, clock.instant()),
-                ofGateway);
+                gatewayAlarms);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import io.rollcall.adminui.ConsoleStore;
 import io.rollcall.adminui.StoredRecords;
 import io.rollcall.server.identity.Caller;
-import io.rollcall.server.identity.CertificateBlocks;
+import io.rollcall.server.identity.CertificateBlocklist;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.util.Comparator;
@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The certificates that administrators have blocked, by member and serial number. Thread-safe. */
-public final class StoredCertificateBlocks implements CertificateBlocks {
+/**
+ * Stores the certificates that administrators have blocked. Each entry is keyed by the certificate's holder (a node or
+ * an operator) and the certificate's serial number. Thread-safe.
+ */
+public final class StoredCertificateBlocks implements CertificateBlocklist {
     private final StoredRecords<CertificateBlock> blocks;
     private volatile Consumer<NamespaceName> onChange = namespace -> {};
 
-    /** @throws IOException if the store cannot be read, or is damaged */
+    /** @throws IOException if the store is unreadable or corrupt */
     public StoredCertificateBlocks(ConsoleStore store) throws IOException {
         blocks = new StoredRecords<>(
                 store,
@@ -27,7 +30,10 @@ public final class StoredCertificateBlocks implements CertificateBlocks {
                 block -> onChange.accept(new NamespaceName(block.certificate().namespace())));
     }
 
-    /** @param listener called after each change, also by another gateway; must return at once */
+    /**
+     * Sets the listener that is called after a certificate is blocked or unblocked, on this gateway or another. The
+     * listener must not block.
+     */
     public void onChange(Consumer<NamespaceName> listener) {
         onChange = listener;
     }
@@ -41,7 +47,7 @@ public final class StoredCertificateBlocks implements CertificateBlocks {
         return blocks.get(key(certificate));
     }
 
-    /** Returns all, the latest first. */
+    /** Returns all blocked certificates, most recently blocked first. */
     List<CertificateBlock> all() {
         return blocks.all().stream()
                 .sorted(Comparator.comparing(CertificateBlock::at).reversed())

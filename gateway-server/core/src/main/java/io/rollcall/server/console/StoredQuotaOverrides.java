@@ -3,6 +3,7 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleStore;
 import io.rollcall.adminui.StoredRecords;
+import io.rollcall.server.config.RenamedSettings;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
@@ -13,14 +14,17 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The quotas that administrators have changed, by namespace and name. Thread-safe. */
+/**
+ * Stores the quota values that administrators have overridden in the console, keyed by namespace and quota name.
+ * Thread-safe.
+ */
 public final class StoredQuotaOverrides implements NamespaceQuotas.Overrides {
     private static final Logger log = LoggerFactory.getLogger(StoredQuotaOverrides.class);
 
     private final StoredRecords<QuotaChange> changes;
     private volatile Consumer<NamespaceName> onChange = namespace -> {};
 
-    /** @throws IOException if the store cannot be read, or is damaged */
+    /** @throws IOException if the store is unreadable or corrupt */
     public StoredQuotaOverrides(ConsoleStore store) throws IOException {
         changes = new StoredRecords<>(
                 store,
@@ -29,13 +33,16 @@ public final class StoredQuotaOverrides implements NamespaceQuotas.Overrides {
                 change -> onChange.accept(new NamespaceName(change.namespace())));
     }
 
-    /** @param listener called after each change, also by another gateway; must return at once */
+    /**
+     * Sets the listener that is called after an override is set or removed, on this gateway or another. The listener
+     * must not block.
+     */
     public void onChange(Consumer<NamespaceName> listener) {
         onChange = listener;
     }
 
     @Override
-    public Settings over(NamespaceName namespace, Settings configured) {
+    public Settings apply(NamespaceName namespace, Settings configured) {
         Settings quotas = configured;
         for (Setting<?> quota : Setting.quotas()) {
             Optional<QuotaChange> change = find(namespace.value(), quota.name());
@@ -46,13 +53,16 @@ public final class StoredQuotaOverrides implements NamespaceQuotas.Overrides {
         return quotas;
     }
 
-    /** A build may accept less than the one that stored the value. */
+    /**
+     * Applies an override, or logs an error and ignores the override if its value is invalid. A stored value can be
+     * invalid if it was saved by an earlier Rollcall version with less strict validation.
+     */
     private static Settings with(Settings quotas, Setting<?> quota, QuotaChange change) {
         try {
             return quotas.withText(quota, change.value());
         } catch (IllegalArgumentException e) {
             log.error(
-                    "{}: {} changed to '{}' in the console is not possible any more ({}); the configured value is in force",
+                    "{}: the console override of {} to '{}' is no longer valid ({}); using the configured value",
                     change.namespace(),
                     quota,
                     change.value(),
@@ -62,7 +72,9 @@ public final class StoredQuotaOverrides implements NamespaceQuotas.Overrides {
     }
 
     Optional<QuotaChange> find(String namespace, String quota) {
-        return changes.get(key(namespace, quota));
+        return changes.get(key(namespace, quota))
+                .map(stored ->
+                        new QuotaChange(namespace, quota, stored.value(), stored.by(), stored.at(), stored.reason()));
     }
 
     void put(QuotaChange change) throws IOException {
@@ -73,7 +85,11 @@ public final class StoredQuotaOverrides implements NamespaceQuotas.Overrides {
         changes.remove(key(namespace, quota));
     }
 
+    /**
+     * Returns the storage key of an override. If the quota setting has been renamed, the key uses the setting's
+     * original name, so that existing overrides are still found.
+     */
     private static String key(String namespace, String quota) {
-        return namespace + "/" + quota;
+        return namespace + "/" + RenamedSettings.originalName(quota);
     }
 }

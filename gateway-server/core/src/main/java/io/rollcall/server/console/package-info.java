@@ -1,4 +1,4 @@
-/** Shows the gateway in the console: implements {@code ConsoleBackend}. */
+/** Implements {@code ConsoleBackend}, which gives the console access to the gateway's state. */
 @NullMarked
 package io.rollcall.server.console;
 

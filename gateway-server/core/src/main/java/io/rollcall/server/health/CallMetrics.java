@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Counts calls by method and outcome, and times those that are not streams. Calls of methods that do not exist are
- * counted together as {@code unknown}.
+ * Counts calls by method and status code, and measures the duration of unary calls. Calls to methods that do not exist
+ * are all counted under the method name {@code unknown}.
  *
- * <p>All meters are created at the start, so that a call needs no look-up by tags. Thread-safe.
+ * <p>All meters are created up front, so that recording a call needs no lookup by tags. Thread-safe.
  */
 public final class CallMetrics extends ServerStreamTracer.Factory {
     private static final String UNKNOWN = "unknown";
@@ -32,9 +32,9 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
     private final Method unknown;
 
     /**
-     * @param services all services that are served
-     * @param times of all calls that are no streams and ended well
-     * @param nanos the monotonic clock
+     * @param services all gRPC services whose calls are to be measured
+     * @param times receives the durations of successful unary calls
+     * @param nanos the monotonic clock, in nanoseconds
      */
     public CallMetrics(
             MeterRegistry registry,
@@ -55,7 +55,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         }
     }
 
-    /** The meters of one method. */
+    /** The call counters and the duration timer of one gRPC method. */
     private static final class Method {
         private final Map<Status.Code, Counter> byCode = new EnumMap<>(Status.Code.class);
         private final Timer timer;
@@ -64,7 +64,8 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         Method(MeterRegistry registry, String name, boolean isTimed) {
             this.isTimed = isTimed;
             this.timer = Timer.builder("rollcall.call.duration")
-                    .description("From the call's first byte to its end; streams are not timed")
+                    .description("Duration of unary gRPC calls in seconds, from arrival to completion, by method."
+                            + " Streaming calls are not measured.")
                     .tag("method", name)
                     .serviceLevelObjectives(
                             Duration.ofMillis(1),
@@ -78,21 +79,25 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
                 byCode.put(
                         code,
                         Counter.builder("rollcall.calls")
-                                .description("Calls that ended, by method and gRPC code")
+                                .description("Total number of completed gRPC calls, by method and status code.")
                                 .tag("method", name)
                                 .tag("code", code.name())
                                 .register(registry));
             }
         }
 
-        /** Returns whether the time counts as that of an answer: refusals may be delayed on purpose. */
-        boolean ended(Status.Code code, long took) {
+        /**
+         * Records a completed call, and returns whether its duration should be added to {@link HandlingTimes}. Only
+         * successful unary calls qualify. Refused calls would distort the statistics, because the gateway may
+         * deliberately delay a refusal.
+         */
+        boolean recordCompletion(Status.Code code, long elapsedNanos) {
             Counter counter = byCode.get(code);
             if (counter != null) {
                 counter.increment();
             }
             if (isTimed) {
-                timer.record(took, TimeUnit.NANOSECONDS);
+                timer.record(elapsedNanos, TimeUnit.NANOSECONDS);
             }
             return isTimed && code == Status.Code.OK;
         }
@@ -105,18 +110,18 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
     private final class Call extends ServerStreamTracer {
         private final Method method;
-        private final long began;
+        private final long startNanos;
 
-        Call(Method method, long began) {
+        Call(Method method, long startNanos) {
             this.method = method;
-            this.began = began;
+            this.startNanos = startNanos;
         }
 
         @Override
         public void streamClosed(Status status) {
-            long took = nanos.getAsLong() - began;
-            if (method.ended(status.getCode(), took)) {
-                times.record(took);
+            long elapsedNanos = nanos.getAsLong() - startNanos;
+            if (method.recordCompletion(status.getCode(), elapsedNanos)) {
+                times.record(elapsedNanos);
             }
         }
     }

@@ -2,8 +2,8 @@ package io.rollcall.server.health;
 
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.config.Version;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.Replies;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.Replies;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -14,43 +14,47 @@ import java.time.Clock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Answers HealthCheck, for every holder of a certificate, without a token. Thread-safe. */
+/** Implements the HealthCheck method, which requires a client certificate but no token. Thread-safe. */
 public final class HealthService {
-    private static final double MILLIS = 1e3;
+    private static final double MILLIS_PER_SECOND = 1e3;
 
     private final Registry registry;
     private final BooleanSupplier isServing;
-    private final Predicate<NamespaceRegistry> takesChanges;
+    private final Predicate<NamespaceRegistry> acceptsWrites;
     private final Clock clock;
     private final ReplyEnvelope envelope;
 
     /**
-     * @param isServing false once the gateway is shutting down
-     * @param takesChanges whether this gateway decides for a namespace, or can pass calls on to the one that does
+     * @param isServing returns false once the gateway is shutting down
+     * @param acceptsWrites tests whether this gateway can accept writes for a namespace, either as the namespace's
+     *     owner or by forwarding the writes to the owner
      */
     public HealthService(
-            Registry registry, BooleanSupplier isServing, Predicate<NamespaceRegistry> takesChanges, Clock clock) {
+            Registry registry, BooleanSupplier isServing, Predicate<NamespaceRegistry> acceptsWrites, Clock clock) {
         this.registry = registry;
         this.isServing = isServing;
-        this.takesChanges = takesChanges;
+        this.acceptsWrites = acceptsWrites;
         this.clock = clock;
         this.envelope = new ReplyEnvelope(registry.id());
     }
 
     public void healthCheck(StreamObserver<HealthCheckResponse> reply) {
         if (!isServing.getAsBoolean()) {
-            throw Refusal.SHUTTING_DOWN.because("the gateway is about to end; connect to another, or again later");
+            throw Refusal.SHUTTING_DOWN.because(
+                    "the gateway is shutting down; connect to another gateway or retry later");
         }
         NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
-        if (!takesChanges.test(namespace)) {
-            throw NamespaceRegistry.decidedElsewhere(); // clients would connect here, and register nowhere
+        if (!acceptsWrites.test(namespace)) {
+            // This gateway can neither apply nor forward the namespace's writes. Fail the health check so that clients
+            // do not pick this gateway, where their registration would fail.
+            throw NamespaceRegistry.notOwner();
         }
         NamespaceState state = namespace.state();
         Replies.send(
                 reply,
-                envelope.on(HealthCheckResponse.newBuilder(), state)
+                envelope.stamp(HealthCheckResponse.newBuilder(), state)
                         .setStatus("healthy")
-                        .setTimestamp(clock.millis() / MILLIS)
+                        .setTimestamp(clock.millis() / MILLIS_PER_SECOND)
                         .setVersion(Version.current())
                         .build());
     }

@@ -3,10 +3,10 @@ package io.rollcall.server.health;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.watchdog.CheckIn;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 import io.rollcall.server.watchdog.Watchdog;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.lang.management.ManagementFactory;
@@ -16,20 +16,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the gateway serves, as reported by the standard health service: from the end of its start until it shuts
- * down, on request or by itself. A standby serves as a whole, and does not serve the service that nodes call.
+ * The serving status that the standard gRPC health service reports. The gateway is serving from the end of startup
+ * until a shutdown begins, whether the shutdown is requested or triggered by the watchdog.
+ *
+ * <p>The gRPC service {@code GatewayService} has its own health status, which shows whether nodes can register with
+ * this gateway. A gateway that owns no namespace and cannot forward writes reports SERVING overall, but NOT_SERVING for
+ * that service.
  */
 public final class ServingState implements Watchdog.Listener {
     private static final Logger log = LoggerFactory.getLogger(ServingState.class);
-    private static final String FLAG = "ExitOnOutOfMemoryError";
+    private static final String EXIT_ON_OOM_FLAG = "ExitOnOutOfMemoryError";
 
-    /** The service that nodes call, under both of its names. */
-    private static final List<String> OF_NODES = List.of(GatewayServiceGrpc.SERVICE_NAME, "GatewayService");
+    /** The two gRPC service names under which GatewayService is exposed: the current name and the legacy name. */
+    private static final List<String> GATEWAY_SERVICE_NAMES =
+            List.of(GatewayServiceGrpc.SERVICE_NAME, "GatewayService");
 
     private final HealthStatusManager health;
     private final Alarms alarms;
-    private volatile boolean hasBegun;
-    private volatile boolean isEnding;
+    private volatile boolean hasStarted;
+    private volatile boolean isShuttingDown;
     private volatile boolean isStuck;
 
     public ServingState(HealthStatusManager health, Alarms alarms) {
@@ -37,59 +42,66 @@ public final class ServingState implements Watchdog.Listener {
         this.alarms = alarms;
     }
 
-    /** Raises an alarm if the JVM would continue without memory: a library may catch the error silently. */
-    public void requireExitWithoutMemory() {
+    /**
+     * Raises an alarm if the JVM was started without {@code -XX:+ExitOnOutOfMemoryError}. Without that option, a
+     * library could catch an OutOfMemoryError, and the gateway would never detect the error.
+     */
+    public void checkExitOnOutOfMemory() {
         @Nullable HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        if (jvm == null || !Boolean.parseBoolean(jvm.getVMOption(FLAG).getValue())) {
+        if (jvm == null
+                || !Boolean.parseBoolean(jvm.getVMOption(EXIT_ON_OOM_FLAG).getValue())) {
             alarms.raise(
-                    Subject.of(Matter.JVM_OPTIONS),
-                    "the JVM was started without -XX:+" + FLAG,
-                    "when memory runs out the gateway may end late",
-                    "start it by scripts/run, or with this option");
+                    Subject.of(AlarmType.JVM_OPTIONS),
+                    "the JVM was started without -XX:+" + EXIT_ON_OOM_FLAG,
+                    "the gateway may not exit promptly when it runs out of memory",
+                    "start the gateway with scripts/run, or add this JVM option");
         }
     }
 
-    /** False until the gateway has started, and once it is shutting down. */
+    /** Returns true from the end of startup until a shutdown begins. */
     public boolean isServing() {
-        return hasBegun && !isEnding;
+        return hasStarted && !isShuttingDown;
     }
 
-    /** Reports SERVING from now on. */
-    public void begin() {
-        hasBegun = true;
+    /** Marks startup as complete, so that {@link #isServing} returns true. */
+    public void markStarted() {
+        hasStarted = true;
     }
 
-    /** Reports whether nodes can register here. Call it often. */
-    public void ofNodes(boolean isServed) {
+    /**
+     * Sets the gRPC health status of GatewayService, which shows whether nodes can register with this gateway. Must be
+     * called periodically.
+     */
+    public void setNodeServiceStatus(boolean isServed) {
         ServingStatus status = isServed ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-        OF_NODES.forEach(service -> health.setStatus(service, status));
+        GATEWAY_SERVICE_NAMES.forEach(service -> health.setStatus(service, status));
     }
 
-    /** False once the watchdog has found a stuck shared thread; true during a requested shutdown. */
+    /** Returns false once the watchdog has detected a hung or dead thread. Remains true during a graceful shutdown. */
     public boolean isLive() {
         return !isStuck;
     }
 
-    /** Reports NOT_SERVING from now on. */
-    public void end() {
-        isEnding = true;
+    /** Marks the gateway as shutting down. All services permanently report NOT_SERVING. */
+    public void markShuttingDown() {
+        isShuttingDown = true;
         health.enterTerminalState();
     }
 
     @Override
-    public void willEnd(CheckIn culprit, String how) {
+    public void beforeExit(ThreadHeartbeat culprit, String problem) {
         isStuck = true;
-        end();
+        markShuttingDown();
         alarms.raise(
-                Subject.of(Matter.SHARED_THREAD),
-                "its thread " + culprit.name() + " " + how,
-                "it takes no more calls, and the process ends in a few seconds with exit code 1",
-                "start it again, and report what the log says of this thread");
+                Subject.of(AlarmType.SHARED_THREAD),
+                "thread " + culprit.name() + " " + problem,
+                "the gateway accepts no more calls and will exit with code 1 in a few seconds",
+                "restart the gateway, and report a bug with the logged stack trace of this thread");
         Thread thread = culprit.thread();
         if (thread != null) {
-            Throwable where = new Throwable("where it stands");
-            where.setStackTrace(thread.getStackTrace());
-            log.error("thread {} {}", culprit.name(), how, where);
+            Throwable stackTrace = new Throwable("current stack trace of the thread");
+            stackTrace.setStackTrace(thread.getStackTrace());
+            log.error("thread {} {}", culprit.name(), problem, stackTrace);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Whether the gateway serves. */
+/** Health checks and Prometheus metrics of the gateway. */
 @NullMarked
 package io.rollcall.server.health;
 

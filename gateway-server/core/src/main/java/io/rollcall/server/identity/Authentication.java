@@ -4,29 +4,30 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An authenticated caller with its credentials. One is made for each connection, and one more for each token that is
- * accepted on it; calls share it. Immutable.
+ * An authenticated caller and its credentials. Each connection has one instance for the calls that need only the client
+ * certificate. Another instance is created each time a new token is accepted on the connection. Instances are immutable
+ * and shared between calls.
  */
 public final class Authentication {
     private final Connection connection;
     private final @Nullable VerifiedToken token;
     private final CallIdentity identity;
 
-    /** @param token null: authenticated by the certificate alone */
+    /** @param token the verified token, or null if the caller was authenticated by its certificate only */
     Authentication(Connection connection, @Nullable VerifiedToken token, CallIdentity identity) {
         this.connection = connection;
         this.token = token;
         this.identity = identity;
     }
 
-    /** The identity for inner layers and the audit log. */
+    /** Returns the identity that is passed to services and written to the audit log. */
     public CallIdentity identity() {
         return identity;
     }
 
-    /** The caller. */
+    /** Returns the authenticated node or operator. */
     public Caller caller() {
-        return Objects.requireNonNull(identity.caller(), "a connection has an identity by being a member's");
+        return Objects.requireNonNull(identity.caller(), "an authenticated connection must have a caller");
     }
 
     Connection connection() {

@@ -3,13 +3,16 @@ package io.rollcall.server.identity;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 
-/** The caller on which certificate and token agree: a node or an operator of one namespace. Immutable. */
+/** An authenticated node or operator of one namespace. Immutable. */
 public sealed interface Caller {
 
-    /** The tenant; the only source of a namespace in the whole gateway, since no request names one. */
+    /**
+     * Returns the caller's namespace. Requests cannot name a namespace, so this value determines which tenant's data a
+     * call can access.
+     */
     NamespaceName namespace();
 
-    /** A node; prints as {@code alpha/node/3}. */
+    /** A node. Its string form is {@code alpha/node/3}. */
     record NodeCaller(NamespaceName namespace, NodeId node) implements Caller {
         @Override
         public String toString() {
@@ -17,7 +20,7 @@ public sealed interface Caller {
         }
     }
 
-    /** An operator of a namespace; prints as {@code alpha/operator/admin}. */
+    /** An operator of a namespace. Its string form is {@code alpha/operator/admin}. */
     record OperatorCaller(NamespaceName namespace, String name) implements Caller {
         @Override
         public String toString() {

@@ -5,14 +5,14 @@ import java.security.cert.CertificateException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's certificate is not a member's. The message says what was expected; it is for operators, since the client
- * gets only an alert.
+ * Thrown when a client certificate fails validation. The message describes the problem for operators. The client
+ * receives only a TLS alert.
  */
 public final class CertificateRefusedException extends CertificateException {
     private static final long serialVersionUID = 1;
 
     private final Reason reason;
-    private final transient @Nullable ShownCertificate shown;
+    private final transient @Nullable PresentedCertificate presented;
 
     CertificateRefusedException(Reason reason, String message) {
         this(reason, message, null, null);
@@ -23,14 +23,14 @@ public final class CertificateRefusedException extends CertificateException {
     }
 
     private CertificateRefusedException(
-            Reason reason, String message, @Nullable Throwable cause, @Nullable ShownCertificate shown) {
+            Reason reason, String message, @Nullable Throwable cause, @Nullable PresentedCertificate presented) {
         super(message, cause);
         this.reason = reason;
-        this.shown = shown;
+        this.presented = presented;
     }
 
-    /** Returns the same exception with the certificate that it concerns. */
-    CertificateRefusedException about(ShownCertificate certificate) {
+    /** Returns a copy of this exception that includes the refused certificate. */
+    CertificateRefusedException withCertificate(PresentedCertificate certificate) {
         return new CertificateRefusedException(reason, String.valueOf(getMessage()), this, certificate);
     }
 
@@ -38,8 +38,11 @@ public final class CertificateRefusedException extends CertificateException {
         return reason;
     }
 
-    /** Returns the failure of a connection from this address, for metrics and the audit log. */
-    public HandshakeFailure from(String address) {
-        return new HandshakeFailure(reason, address, String.valueOf(getMessage()), shown);
+    /**
+     * Converts this exception to a {@link HandshakeFailure}, which is used for metrics and the audit log.
+     * {@code address} is the client's remote address.
+     */
+    public HandshakeFailure toHandshakeFailure(String address) {
+        return new HandshakeFailure(reason, address, String.valueOf(getMessage()), presented);
     }
 }

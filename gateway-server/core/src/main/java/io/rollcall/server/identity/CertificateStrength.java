@@ -13,33 +13,34 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Rejects weak keys and signatures (RFC 9325 §4.5; NIST SP 800-131A). The JDK's own rules accept RSA of 1024 bits, and
- * SHA-1 of private CAs.
+ * Rejects weak keys and signatures (RFC 9325 §4.5; NIST SP 800-131A). The JDK's defaults are not strict enough: they
+ * accept 1024-bit RSA keys, and SHA-1 signatures from private CAs.
  */
 public final class CertificateStrength {
-    private static final int LEAST_BITS = 2048;
-    // All of SHA-2 and SHA-3 of today's JDK by name; additions of later JDKs must be reviewed first.
+    private static final int MIN_KEY_BITS = 2048;
+    // The accepted hash algorithms are listed explicitly, so that an algorithm added by a later JDK is refused until
+    // someone has reviewed it and added it here.
     private static final Pattern STRONG =
             Pattern.compile("SHA(224|256|384|512|512/224|512/256|3-(224|256|384|512))WITH.*|ED25519|ED448|EDDSA");
     private static final Pattern STRONG_HASH = Pattern.compile("SHA-?(224|256|384|512|512/224|512/256|3-\\d{3})");
 
     private CertificateStrength() {}
 
-    /** Describes the weakness of a key, as the predicate of a sentence; empty: none. */
+    /** Returns a phrase such as "has an RSA key of 1024 bits" if the key is weak, and empty otherwise. */
     public static Optional<String> weakness(PublicKey key) {
-        int bits = LEAST_BITS;
+        int bits = MIN_KEY_BITS;
         if (key instanceof RSAKey rsa) {
             bits = rsa.getModulus().bitLength();
         } else if (key instanceof DSAKey dsa && dsa.getParams() != null) {
             bits = dsa.getParams().getP().bitLength();
         }
-        return bits >= LEAST_BITS
+        return bits >= MIN_KEY_BITS
                 ? Optional.empty()
                 : Optional.of("has an " + key.getAlgorithm() + " key of " + bits + " bits (expected: at least "
-                        + LEAST_BITS + ")");
+                        + MIN_KEY_BITS + ")");
     }
 
-    /** Describes the weakness of a certificate's signature, as the predicate of a sentence; empty: none. */
+    /** Returns a phrase such as "is signed with SHA1withRSA" if the signature is weak, and empty otherwise. */
     public static Optional<String> weakSignature(X509Certificate certificate) {
         String algorithm = certificate.getSigAlgName();
         String name = algorithm.toUpperCase(Locale.ROOT);
@@ -48,11 +49,11 @@ public final class CertificateStrength {
                 : STRONG.matcher(name).matches();
         return isStrong
                 ? Optional.empty()
-                : Optional.of(
-                        "is signed by " + ShownCertificate.printable(algorithm, 40) + " (expected: SHA-256 or better)");
+                : Optional.of("is signed with " + PresentedCertificate.printable(algorithm, 40)
+                        + " (expected: SHA-256 or better)");
     }
 
-    /** The parameters name the hash; without parameters it is SHA-1 (RFC 8017 §A.2.3). */
+    /** Returns the hash algorithm from the RSASSA-PSS parameters. The default is SHA-1 (RFC 8017 §A.2.3). */
     private static String hashOfPss(X509Certificate certificate) {
         byte[] encoded = certificate.getSigAlgParams();
         if (encoded == null) {
@@ -63,7 +64,7 @@ public final class CertificateStrength {
             parameters.init(encoded);
             return parameters.getParameterSpec(PSSParameterSpec.class).getDigestAlgorithm();
         } catch (GeneralSecurityException | IOException e) {
-            return ""; // unknown hash
+            return ""; // The parameters cannot be parsed. An empty hash name makes the signature count as weak.
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.rollcall.server.identity;
 
-import io.rollcall.server.failure.RefusedException;
-import io.rollcall.server.identity.ClientTrust.Vetting;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.identity.ClientTrustManager.Validation;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateEncodingException;
@@ -14,38 +14,44 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open connection: its identity by the certificate, the result of the last validation, the token that was last
- * verified on it, and its open streams. Created when the handshake is over; read by each call. Any thread.
+ * The authentication state of an open connection. This includes the identity in the client certificate, the latest
+ * result of validating that certificate, the most recently verified token, and the connection's open streams. An
+ * instance is created after the TLS handshake and read by every call. Thread-safe.
  */
 public final class Connection {
     private final Caller caller;
     private final CallIdentity identity;
     private final String thumbprint;
     private final Supplier<X509Certificate[]> chain;
-    private final Runnable hangUp;
+    private final Runnable disconnect;
     private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
-    private volatile Vetting vetting;
-    private final Authentication certificateAlone;
+    private volatile Validation validation;
+    private final Authentication certificateOnly;
     private volatile @Nullable Authentication last;
-    private volatile boolean hasReprieve;
-    private final AtomicReference<@Nullable RefusedException> ended = new AtomicReference<>();
+    private volatile boolean skipNextSweep;
+    private final AtomicReference<@Nullable RefusedException> refusal = new AtomicReference<>();
 
     /**
-     * @param leaf the client's own certificate
-     * @param chain as for {@link Authenticator#opened}
+     * @param leaf the client certificate
+     * @param chain supplies the certificate chain; see {@link Authenticator#opened}
      * @param address the remote address
-     * @param hangUp closes the connection once pending data is sent; never waits; may run more than once
+     * @param disconnect closes the connection after pending data is sent. This callback must not block and may run more
+     *     than once.
      */
     Connection(
-            Vetting vetting, X509Certificate leaf, Supplier<X509Certificate[]> chain, String address, Runnable hangUp)
+            Validation validation,
+            X509Certificate leaf,
+            Supplier<X509Certificate[]> chain,
+            String address,
+            Runnable disconnect)
             throws CertificateEncodingException {
-        this.caller = vetting.id().caller();
-        this.identity = new CallIdentity(caller, vetting.id().toString(), address, CallIdentity.serial(leaf), "");
+        this.caller = validation.id().caller();
+        this.identity = new CallIdentity(caller, validation.id().toString(), address, CallIdentity.serial(leaf), "");
         this.thumbprint = thumbprint(leaf);
         this.chain = chain;
-        this.vetting = vetting;
-        this.hangUp = hangUp;
-        this.certificateAlone = new Authentication(this, null, identity);
+        this.validation = validation;
+        this.disconnect = disconnect;
+        this.certificateOnly = new Authentication(this, null, identity);
     }
 
     Caller caller() {
@@ -56,26 +62,31 @@ public final class Connection {
         return identity.id();
     }
 
-    /** {@code x5t#S256}: SHA-256 of the DER, base64url without padding (RFC 8705 §3.1). */
+    /**
+     * Returns the certificate's {@code x5t#S256} thumbprint: its SHA-256 hash in unpadded base64url (RFC 8705 §3.1).
+     */
     String thumbprint() {
         return thumbprint;
     }
 
-    /** The chain as sent by the client, its own certificate first; other objects each time. */
+    /** Returns the chain as the client sent it, leaf first. Each call returns new objects. */
     X509Certificate[] chain() {
         return chain.get();
     }
 
-    /** The result of the last validation of the certificate. */
-    Vetting vetting() {
-        return vetting;
+    /** Returns the result of the most recent validation of the client certificate. */
+    Validation validation() {
+        return validation;
     }
 
-    void vetted(Vetting anew) {
-        vetting = anew;
+    void setValidation(Validation latest) {
+        validation = latest;
     }
 
-    /** The authentication by the token that was accepted last; null: none was. */
+    /**
+     * Returns the result of the last successful token authentication on this connection, or null if no token has been
+     * accepted yet.
+     */
     @Nullable
     Authentication lastAuthentication() {
         return last;
@@ -87,12 +98,15 @@ public final class Connection {
         return accepted;
     }
 
-    /** The authentication without a token. */
-    Authentication certificateAlone() {
-        return certificateAlone;
+    /**
+     * Returns the authentication result that is based only on the client certificate. It is used for calls that need no
+     * token.
+     */
+    Authentication certificateOnly() {
+        return certificateOnly;
     }
 
-    /** The identity of the client, with the token that was accepted last. */
+    /** Returns the client's identity, including the most recently accepted token. */
     public CallIdentity identity() {
         Authentication accepted = last;
         return accepted == null ? identity : accepted.identity();
@@ -102,37 +116,41 @@ public final class Connection {
         return streams;
     }
 
-    /** Why every call on it is refused; null while it is valid. */
+    /** Returns the refusal that every call on this connection receives, or null while the connection is valid. */
     @Nullable
-    RefusedException ended() {
-        return ended.get();
+    RefusedException refusal() {
+        return refusal.get();
     }
 
     /**
-     * Refuses all further calls for this reason; keeps the connection for a while, so that its client gets the reason.
+     * Refuses all further calls, but leaves the connection open so that the client has time to receive the refusal. The
+     * next periodic check ({@link Connections#sweep}) skips this connection, and the following check closes it.
      */
-    void refuse(RefusedException why) {
-        if (ended.compareAndSet(null, why)) {
-            hasReprieve = true;
+    void refuse(RefusedException reason) {
+        if (refusal.compareAndSet(null, reason)) {
+            skipNextSweep = true;
         }
     }
 
-    /** Whether the sweep spares the connection; true once, after it was refused. */
-    boolean takeReprieve() {
-        boolean was = hasReprieve;
-        hasReprieve = false;
-        return was;
+    /**
+     * Returns whether the periodic check ({@link Connections#sweep}) should skip this connection. After
+     * {@link #refuse}, only the first invocation of this method returns true.
+     */
+    boolean consumeSweepSkip() {
+        boolean skip = skipNextSweep;
+        skipNextSweep = false;
+        return skip;
     }
 
     /**
-     * Refuses all open streams and further calls, and closes the connection.
+     * Closes all open streams with the given refusal, refuses further calls, and closes the connection.
      *
-     * @return false if it had been ended already
+     * @return false if the connection was already refusing calls
      */
-    boolean end(RefusedException why) {
-        boolean isFirst = ended.compareAndSet(null, why);
-        streams.forEach(stream -> stream.end(why));
-        hangUp.run();
+    boolean close(RefusedException reason) {
+        boolean isFirst = refusal.compareAndSet(null, reason);
+        streams.forEach(stream -> stream.abort(reason));
+        disconnect.run();
         return isFirst;
     }
 
@@ -141,7 +159,7 @@ public final class Connection {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.rollcall.server.identity;
 
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.quota.NamespaceQuotas;
 import io.rollcall.server.watchdog.OutOfMemory;
@@ -21,45 +21,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the open connections and checks that their credentials are still valid. A call checks its own connection; the
- * sweep checks all connections and their streams, which may be silent for hours.
+ * Tracks open connections and checks that their credentials are still valid. A connection is checked on each of its
+ * calls. Because connections and streams may be idle for hours, all of them are also checked periodically; this check
+ * is called a sweep. A client certificate is validated again only if its namespace's trust policy has a new generation
+ * (version number). For example, suppose that a connection was validated under generation 7. The next check does the
+ * following:
  *
  * <pre>
- *   connection, checked under generation 7 ──► the namespace is at 7: nothing to do (some 20 ns)
- *                                          ──► at 8: certificate and token are validated again ──► valid: now under 8
- *                                                                                             ──► not: refused, closed
+ *   current generation   client certificate    action
+ *   7                    not validated again   none (the check takes about 20 ns)
+ *   8                    still valid           record generation 8 for the connection
+ *   8                    no longer valid       refuse its calls and close the connection
  * </pre>
  *
- * Thread-safe; the sweep belongs to one thread.
+ * This class is thread-safe, but only one thread may run sweeps.
  */
 public final class Connections {
     private static final Logger log = LoggerFactory.getLogger(Connections.class);
 
-    /** A place may be free by then: refused connections are closed within a second, and others end. */
+    /**
+     * The retry delay suggested to a client whose namespace has too many connections. Refused connections count against
+     * the quota until the gateway closes them. The delay is long enough for the gateway to close those connections, and
+     * other clients may also disconnect in the meantime.
+     */
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     private final TrustPolicies policies;
     private final NamespaceQuotas quotas;
-    private final ClientTrust trust;
+    private final ClientTrustManager trust;
     private final TokenCache tokens;
     private final IdentityListener listener;
     private final Clock clock;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final Map<NamespaceName, Integer> counts = new ConcurrentHashMap<>();
-    /** The same ones; mostly a caller has one, and the latest is the last. */
-    private final Map<Caller, List<Connection>> ofCallers = new ConcurrentHashMap<>();
+    /** The open connections of each caller, oldest first. Most callers have a single connection. */
+    private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isSweepDue = new AtomicBoolean();
 
     /**
-     * @param quotas limit the connections of a namespace
-     * @param listener notified of each connection that is ended
-     * @param clock for the expiry of certificates and tokens, which may happen while a connection is open
+     * @param quotas provides the connection limit of each namespace
+     * @param listener notified when a connection is refused or closed by the gateway
+     * @param clock used to detect certificates and tokens that expire while a connection is open
      */
     public Connections(
             TrustPolicies policies,
             NamespaceQuotas quotas,
-            ClientTrust trust,
+            ClientTrustManager trust,
             TokenCache tokens,
             IdentityListener listener,
             Clock clock) {
@@ -72,61 +80,62 @@ public final class Connections {
     }
 
     /**
-     * Registers a connection. If it exceeds its namespace's limit, its calls are refused, and the second sweep from now
-     * closes it.
+     * Registers a connection. If the namespace now exceeds its connection quota, all calls on the new connection are
+     * refused. To give the client time to receive the refusal, the next sweep (periodic check) leaves the connection
+     * open, and the following sweep closes it.
      */
     void opened(Connection connection) {
         open.add(connection);
-        ofCallers.merge(connection.caller(), List.of(connection), Connections::both);
+        byCaller.merge(connection.caller(), List.of(connection), Connections::concat);
         NamespaceName namespace = connection.caller().namespace();
-        int most = quotas.of(namespace).get(Setting.QUOTA_CONNECTIONS);
-        if (counts.merge(namespace, 1, Integer::sum) > most) {
+        int limit = quotas.of(namespace).get(Setting.QUOTA_CONNECTIONS);
+        if (counts.merge(namespace, 1, Integer::sum) > limit) {
             RefusedException full = Refusal.TOO_MANY_CONNECTIONS
-                    .because(
-                            "connections: as many as this namespace may have are open (expected: at most " + most + ")")
+                    .because("this namespace has too many open connections (expected: at most " + limit + ")")
                     .retryAfter(RETRY_WHEN_FULL);
             connection.refuse(full);
-            listener.cutOff(connection.identity(), full);
+            listener.disconnected(connection.identity(), full);
         }
     }
 
     void closed(Connection connection) {
         if (open.remove(connection)) {
-            ofCallers.computeIfPresent(connection.caller(), (caller, all) -> without(connection, all));
+            byCaller.computeIfPresent(connection.caller(), (caller, all) -> without(connection, all));
             counts.computeIfPresent(
                     connection.caller().namespace(), (namespace, count) -> count == 1 ? null : count - 1);
         }
     }
 
-    private static List<Connection> both(List<Connection> before, List<Connection> opened) {
+    private static List<Connection> concat(List<Connection> before, List<Connection> opened) {
         return Stream.concat(before.stream(), opened.stream()).toList();
     }
 
     private static @Nullable List<Connection> without(Connection closed, List<Connection> all) {
-        List<Connection> rest = all.stream().filter(one -> one != closed).toList();
+        List<Connection> rest =
+                all.stream().filter(candidate -> candidate != closed).toList();
         return rest.isEmpty() ? null : rest;
     }
 
-    /** Returns what is known of a caller's open connections, the oldest first. */
-    public List<ConnectionFacts> of(Caller caller) {
-        return ofCallers.getOrDefault(caller, List.of()).stream()
-                .map(ConnectionFacts::of)
+    /** Returns a summary of each of the caller's open connections, oldest first. */
+    public List<ConnectionInfo> of(Caller caller) {
+        return byCaller.getOrDefault(caller, List.of()).stream()
+                .map(ConnectionInfo::of)
                 .toList();
     }
 
-    /** How many connections a namespace has open, including those about to be ended. */
+    /** Returns the number of open connections in a namespace, including those that are about to be closed. */
     public int count(NamespaceName namespace) {
         return counts.getOrDefault(namespace, 0);
     }
 
-    /** How many connections are open. */
+    /** Returns the total number of open connections. */
     public int size() {
         return open.size();
     }
 
-    /** Ends all open streams. Their connections stay open. */
-    public void endStreams(RefusedException why) {
-        open.forEach(connection -> connection.streams().forEach(stream -> stream.end(why)));
+    /** Closes all open streams with the given refusal. Their connections stay open. */
+    public void closeStreams(RefusedException reason) {
+        open.forEach(connection -> connection.streams().forEach(stream -> stream.abort(reason)));
     }
 
     long now() {
@@ -134,119 +143,132 @@ public final class Connections {
     }
 
     /**
-     * Returns the trust policy of a connection's namespace, if its certificate is valid under it.
+     * Checks that the connection's certificate is still valid, and returns the trust policy of its namespace.
      *
-     * @throws RefusedException otherwise; the connection has then been ended
+     * @throws RefusedException if the connection exceeded the namespace's connection quota or its certificate is no
+     *     longer valid. If the certificate is no longer valid, this method also closes the connection.
      */
-    TrustPolicy require(Connection connection, long now) {
-        RefusedException ended = connection.ended();
-        if (ended != null) {
-            throw ended;
+    TrustPolicy requireValid(Connection connection, long now) {
+        RefusedException refusal = connection.refusal();
+        if (refusal != null) {
+            throw refusal;
         }
-        if (now > connection.vetting().untilMillis()) {
-            throw end(
+        if (now > connection.validation().validUntilMillis()) {
+            throw close(
                     connection,
-                    Refusal.CERTIFICATE_REQUIRED.because("this connection's certificate has expired; get a new one"));
+                    Refusal.CERTIFICATE_REQUIRED.because(
+                            "this connection's certificate has expired; get a new certificate"));
         }
         TrustPolicy policy = policies.find(connection.caller().namespace());
         if (policy == null) {
-            throw end(connection, withdrawn("this namespace is no longer served"));
+            throw close(connection, revoked("this namespace is no longer served"));
         }
-        if (policy.generation() != connection.vetting().generation()) {
+        if (policy.generation() != connection.validation().generation()) {
             try {
-                connection.vetted(trust.vet(connection.chain()));
+                connection.setValidation(trust.validate(connection.chain()));
             } catch (CertificateException e) {
-                log.info("{} is disconnected: {}", connection.caller(), e.getMessage());
-                throw end(connection, withdrawn("this connection's certificate was withdrawn; get a new one"));
+                log.info(
+                        "Disconnecting {} because its certificate is no longer valid: {}",
+                        connection.caller(),
+                        e.getMessage());
+                throw close(connection, revoked("this connection's certificate was revoked; get a new certificate"));
             }
         }
         return policy;
     }
 
     /**
-     * Returns if a connection, and a token that was accepted on it, are still valid.
+     * Checks that a connection is still valid, along with a token that was previously accepted on that connection.
      *
-     * @param token null: none was needed
-     * @throws RefusedException otherwise
+     * @param token the token, or null if the call needed none
+     * @throws RefusedException if the connection's certificate or the token is no longer valid
      */
-    void requireStill(Connection connection, @Nullable VerifiedToken token) {
+    void requireStillValid(Connection connection, @Nullable VerifiedToken token) {
         long now = now();
-        TrustPolicy policy = require(connection, now);
+        TrustPolicy policy = requireValid(connection, now);
         if (token != null) {
             try {
                 var unused = tokens.verify(connection, policy, token.header(), token, now);
             } catch (RefusedException e) {
-                endIfWithdrawn(connection, e);
+                closeIfRevoked(connection, e);
                 throw e;
             }
         }
     }
 
-    /** Schedules a sweep; further requests before it starts are merged. Never waits. */
+    /**
+     * Schedules a {@link #sweep} (a check of all connections) without blocking. If a sweep is already scheduled and has
+     * not started yet, no second sweep is scheduled.
+     */
     public void sweepSoon(Executor executor) {
         if (isSweepDue.compareAndSet(false, true)) {
             executor.execute(() -> {
-                isSweepDue.set(false); // first: later changes need another sweep
+                // Clear the flag first, so that calling sweepSoon() while this sweep is running schedules another
+                // sweep.
+                isSweepDue.set(false);
                 sweep();
             });
         }
     }
 
     /**
-     * Ends connections and streams that are no longer valid. Call it every second, and after each change of a trust
-     * policy.
+     * Closes connections and streams whose credentials are no longer valid. Call this every second and after every
+     * trust policy change.
      */
     public void sweep() {
         for (Connection connection : open) {
             try {
                 sweep(connection);
             } catch (RuntimeException | Error e) {
-                OutOfMemory.endProcessIf(e);
-                // Whatever it is: the other connections must still be checked.
+                OutOfMemory.exitIfOutOfMemory(e);
+                // One failure must not prevent the remaining connections from being checked.
                 log.error(
-                        "a connection of {} could not be examined; the next sweep tries again", connection.caller(), e);
+                        "Failed to check a connection of {}; the next periodic check will retry",
+                        connection.caller(),
+                        e);
             }
         }
     }
 
     private void sweep(Connection connection) {
-        if (connection.takeReprieve()) {
+        if (connection.consumeSweepSkip()) {
             return;
         }
         long now = now();
         try {
-            TrustPolicy policy = require(connection, now);
+            TrustPolicy policy = requireValid(connection, now);
             connection.streams().forEach(stream -> sweep(connection, policy, stream, now));
         } catch (RefusedException e) {
-            // Even if it was ended already: a stream may have been opened since.
-            connection.end(e);
+            // Call close() even if it was called before, because the client may have opened another stream while the
+            // connection was closing.
+            connection.close(e);
         }
     }
 
     private void sweep(Connection connection, TrustPolicy policy, OpenStream stream, long now) {
         try {
-            stream.require(tokens, policy, now);
+            stream.requireValid(tokens, policy, now);
         } catch (RefusedException e) {
-            stream.end(e);
-            endIfWithdrawn(connection, e);
+            stream.abort(e);
+            closeIfRevoked(connection, e);
         }
     }
 
-    /** Closes the connection if the refusal is for withdrawn credentials. */
-    void endIfWithdrawn(Connection connection, RefusedException refused) {
-        if (refused.refusal() == Refusal.CREDENTIAL_WITHDRAWN) {
-            var unused = end(connection, refused);
+    /** Closes the connection if the reason for the refusal is CREDENTIAL_REVOKED. */
+    void closeIfRevoked(Connection connection, RefusedException refused) {
+        if (refused.refusal() == Refusal.CREDENTIAL_REVOKED) {
+            var unused = close(connection, refused);
         }
     }
 
-    private static RefusedException withdrawn(String why) {
-        return Refusal.CREDENTIAL_WITHDRAWN.because(why);
+    private static RefusedException revoked(String reason) {
+        return Refusal.CREDENTIAL_REVOKED.because(reason);
     }
 
-    private RefusedException end(Connection connection, RefusedException why) {
-        if (connection.end(why)) {
-            listener.cutOff(connection.identity(), why);
+    private RefusedException close(Connection connection, RefusedException reason) {
+        if (connection.close(reason)) {
+            listener.disconnected(connection.identity(), reason);
         }
-        return why;
+        return reason;
     }
 }

@@ -5,7 +5,7 @@ import java.security.cert.X509Extension;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Decodes extensions of certificates and revocation lists that the JDK returns only as DER (X.690 §8.7). */
+/** Decodes certificate and CRL extensions that the JDK exposes only as DER (X.690 §8.7). */
 final class Extensions {
     static final String CRL_NUMBER = "2.5.29.20"; // RFC 5280 §5.2.3
     static final String ISSUING_DISTRIBUTION_POINT = "2.5.29.28"; // RFC 5280 §5.2.5
@@ -17,36 +17,36 @@ final class Extensions {
     private Extensions() {}
 
     /**
-     * Returns the value of an extension, without the enclosing octet string; empty: it is absent.
+     * Returns the value of an extension without its enclosing octet string, or empty if the extension is absent.
      *
-     * @throws IllegalArgumentException if it is damaged
+     * @throws IllegalArgumentException if the extension is malformed
      */
     static Optional<byte[]> value(X509Extension holder, String oid) {
         return Optional.ofNullable(holder.getExtensionValue(oid)).map(wrapped -> content(wrapped, OCTET_STRING));
     }
 
     /**
-     * Returns the list's number among its issuer's lists; empty: it has none.
+     * Returns the CRL number, or empty if the CRL has none.
      *
-     * @throws IllegalArgumentException if it is damaged
+     * @throws IllegalArgumentException if the extension is malformed
      */
-    static Optional<BigInteger> number(X509Extension list) {
-        return value(list, CRL_NUMBER).map(der -> new BigInteger(content(der, INTEGER)));
+    static Optional<BigInteger> crlNumber(X509Extension crl) {
+        return value(crl, CRL_NUMBER).map(der -> new BigInteger(content(der, INTEGER)));
     }
 
-    /** Returns the content of the one value that these bytes encode. */
+    /** Returns the content octets of the single DER value in {@code der}. */
     private static byte[] content(byte[] der, int tag) {
-        int extra = der.length < 2 || der[1] >= 0 ? 0 : der[1] & 0x7F;
-        int begin = 2 + extra;
-        if (der.length <= begin || der[0] != tag || extra > 3) {
-            throw new IllegalArgumentException("an extension is damaged");
+        int lengthOctets = der.length < 2 || der[1] >= 0 ? 0 : der[1] & 0x7F;
+        int begin = 2 + lengthOctets;
+        if (der.length <= begin || der[0] != tag || lengthOctets > 3) {
+            throw new IllegalArgumentException("malformed X.509 extension");
         }
-        int length = extra == 0 ? der[1] : 0;
-        for (int i = 0; i < extra; i++) {
+        int length = lengthOctets == 0 ? der[1] : 0;
+        for (int i = 0; i < lengthOctets; i++) {
             length = (length << 8) | (der[2 + i] & 0xFF);
         }
         if (begin + length != der.length) {
-            throw new IllegalArgumentException("an extension is damaged");
+            throw new IllegalArgumentException("malformed X.509 extension");
         }
         return Arrays.copyOfRange(der, begin, der.length);
     }

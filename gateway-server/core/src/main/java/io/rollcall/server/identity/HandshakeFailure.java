@@ -4,80 +4,99 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failed handshake, for metrics and the log, and for the audit log if a certificate was at fault.
+ * A failed TLS handshake. Every failure is counted in metrics and logged. A failure caused by the client certificate is
+ * also recorded in the audit log.
  *
- * @param address the remote address; empty: not known
- * @param detail what was expected, or the message of TLS; for operators, never sent to the client
- * @param certificate the client's own; null: it sent none, or none that can be read
+ * @param address the remote address, or empty if unknown
+ * @param detail a description of the problem for operators, which is never sent to the client
+ * @param certificate the client certificate, or null if the certificate is missing or cannot be parsed
  */
 public record HandshakeFailure(
         Reason reason,
         String address,
         String detail,
-        @Nullable ShownCertificate certificate) {
+        @Nullable PresentedCertificate certificate) {
 
-    /** The reasons, a closed list: each is a label in the metrics and a word in the audit log. */
+    /** The fixed set of failure reasons. The names appear as metric labels and in the audit log. */
     public enum Reason {
-        /** The client sent none. */
+        /** The client sent no certificate. */
         CERTIFICATE_MISSING(true),
-        /** Neither TLS nor the JDK could read it. */
+        /** The certificate cannot be parsed. */
         CERTIFICATE_UNREADABLE(true),
-        /** The gateway's TLS cannot verify signatures of its kind of key: Ed25519; P-521 under TLS 1.3. */
+        /**
+         * The gateway's TLS library does not support the client's key type. This applies to Ed25519 keys, and to P-521
+         * keys under TLS 1.3.
+         */
         CERTIFICATE_UNSUPPORTED(true),
-        /** It does not have a member's profile: one SPIFFE ID, key usage, no CA (X509-SVID §4). */
+        /**
+         * The certificate is not a valid SPIFFE leaf certificate (X509-SVID). A valid leaf has exactly one SPIFFE ID,
+         * has a key usage that permits client authentication, and is not a CA.
+         */
         CERTIFICATE_PROFILE(true),
-        /** A CA's certificate comes first, before the member's own (RFC 8446 §4.4.2). */
+        /** The chain starts with a CA certificate instead of the leaf (RFC 8446 §4.4.2). */
         CERTIFICATE_ORDER(true),
-        /** The client sent more certificates than are accepted. */
+        /** The client's certificate chain has more certificates than the gateway accepts. */
         CERTIFICATE_CHAIN_TOO_LONG(true),
-        /** It names a trust domain or namespace that is not served here. */
+        /** The certificate names a trust domain or namespace that this gateway does not serve. */
         NAMESPACE_UNKNOWN(true),
-        /** No path leads to a CA of its namespace's bundle. */
+        /** No certification path leads to a trust anchor of the namespace. */
         CERTIFICATE_UNTRUSTED(true),
+        /** The certificate or a CA in its path has expired. */
         CERTIFICATE_EXPIRED(true),
+        /** The certificate or a CA in its path is not valid yet. Check the clocks. */
         CERTIFICATE_NOT_YET_VALID(true),
-        /** It, or a CA on its path, is on a revocation list of its namespace; or an administrator has blocked it. */
-        CERTIFICATE_WITHDRAWN(true),
-        /** It violates a constraint of a CA on its path: path length, names, key usage (RFC 5280 §6.1). */
+        /**
+         * The certificate or a CA in its path is on one of the namespace's CRLs, or an administrator has blocked the
+         * certificate.
+         */
+        CERTIFICATE_REVOKED(true),
+        /** The certificate violates a path length, name or key usage constraint of a CA in its path (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),
-        /** Its path has a key that is too short, or a signature with a weak hash. */
+        /** The certification path contains a key that is too short or a signature with a weak hash. */
         CERTIFICATE_WEAK(true),
         /** The client does not trust the gateway's certificate. */
         GATEWAY_UNTRUSTED(false),
-        /** The client ended the handshake with another alert. */
+        /** The client aborted the handshake with a TLS alert that no more specific reason covers. */
         PEER_ALERT(false),
-        /** The client did not speak TLS, but plaintext or a proxy's header. */
+        /** The client sent plaintext or a PROXY protocol header instead of TLS. */
         PLAINTEXT(false),
-        /** A balancer's connection did not begin with the PROXY protocol's header. */
+        /** A connection from a load balancer did not start with a PROXY protocol header. */
         PROXY_HEADER(false),
         /**
-         * A message was too large; for a genuine client, its certificates exceed {@code max-certificate-chain-size}.
+         * A handshake message was too large. For a legitimate client, this means that its certificate chain exceeds
+         * {@code max-certificate-chain-size}.
          */
         MESSAGE_TOO_LARGE(false),
+        /** The client supports no TLS version that the gateway accepts (tls-min-version). */
         PROTOCOL_VERSION(false),
+        /** The client and the gateway have no cipher suite in common. */
         NO_SHARED_CIPHER(false),
-        /** TLS succeeded, but the client does not speak HTTP/2 (ALPN). */
+        /** The TLS handshake succeeded, but the client did not negotiate HTTP/2 (ALPN). */
         NO_HTTP2(false),
         /** The client did not finish the handshake in time. */
         TIMEOUT(false),
         /** The client closed the connection during the handshake. */
         CLOSED(false),
+        /** The handshake failed for another reason. See the gateway's log for details. */
         OTHER(false);
 
-        private final boolean isOfCertificate;
+        private final boolean isCertificateFailure;
 
-        Reason(boolean isOfCertificate) {
-            this.isOfCertificate = isOfCertificate;
+        Reason(boolean isCertificateFailure) {
+            this.isCertificateFailure = isCertificateFailure;
         }
 
-        /** The label in the metrics. */
+        /** Returns the metric label for this reason. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Whether the client's certificate, or its absence, was at fault, which makes it a security decision. */
-        public boolean isOfCertificate() {
-            return isOfCertificate;
+        /**
+         * Returns whether a missing or invalid client certificate caused the failure. Such failures are security
+         * events.
+         */
+        public boolean isCertificateFailure() {
+            return isCertificateFailure;
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.rollcall.server.identity;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 
 /**
- * Is notified of each connection that is accepted, refused or ended, of each token when it is first accepted on one,
- * and of token keys that were fetched. Called on event loops, too: must not wait and must not throw.
+ * Receives authentication events for connections, tokens and signing keys. Methods may be called on event loops, so
+ * they must not block or throw.
  */
 public interface IdentityListener {
-    /** Does nothing. */
-    IdentityListener NOBODY = new IdentityListener() {
+    /** A listener that ignores all events. */
+    IdentityListener NOOP = new IdentityListener() {
         @Override
         public void connected(CallIdentity identity) {}
 
@@ -18,48 +18,53 @@ public interface IdentityListener {
         public void tokenAccepted(CallIdentity identity) {}
 
         @Override
-        public void cutOff(CallIdentity identity, RefusedException why) {}
+        public void disconnected(CallIdentity identity, RefusedException reason) {}
 
         @Override
         public void keysFetched(NamespaceName namespace) {}
 
         @Override
-        public void keysPassedOver(NamespaceName namespace, int used, int passedOver, List<String> why) {}
+        public void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons) {}
 
         @Override
-        public void crowdedOut(String address) {}
+        public void connectionLimitReached(String address) {}
 
         @Override
         public void handshakeFailed(HandshakeFailure failure) {}
     };
 
-    /** A connection's handshake is over, and its certificate accepted. */
+    /** Called when a handshake has completed and the client certificate was accepted. */
     void connected(CallIdentity identity);
 
-    /** A token was accepted on a connection where the call before had none, or another. */
+    /**
+     * Called when a connection's first token is accepted, and whenever a different token is accepted on that
+     * connection.
+     */
     void tokenAccepted(CallIdentity identity);
 
     /**
-     * A connection was ended, because its certificate, token or namespace is no longer valid, or because its namespace
-     * has too many connections.
+     * Called when the gateway closes a connection, either because the connection's certificate, token or namespace is
+     * no longer valid, or because the namespace has too many connections.
      */
-    void cutOff(CallIdentity identity, RefusedException why);
+    void disconnected(CallIdentity identity, RefusedException reason);
 
-    /** Changed token keys were fetched for a namespace, and are in force. */
+    /** Called when a JWKS fetch shows that a namespace's signing keys have changed. The new keys are already active. */
     void keysFetched(NamespaceName namespace);
 
     /**
-     * A key set is in force, some of whose keys are not used. Called once for the same keys.
+     * Called when a newly activated JWKS contains keys that the gateway ignores. This method is not called again for
+     * the namespace until the set of ignored keys changes.
      *
-     * @param used number of keys that are used
-     * @param passedOver number of keys that are not
-     * @param why a line for each of the first that are not; quotes no key material
+     * @param used the number of keys in use
+     * @param ignored the number of ignored keys
+     * @param reasons why each key is ignored, without any key material. The list is truncated if there are many ignored
+     *     keys.
      */
-    void keysPassedOver(NamespaceName namespace, int used, int passedOver, List<String> why);
+    void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons);
 
-    /** A socket was closed before its handshake, because too many connections are open. */
-    void crowdedOut(String address);
+    /** Called when a socket is closed before its handshake because too many connections are open. */
+    void connectionLimitReached(String address);
 
-    /** A handshake failed. Called once for each. */
+    /** Called once for each failed handshake. */
     void handshakeFailed(HandshakeFailure failure);
 }

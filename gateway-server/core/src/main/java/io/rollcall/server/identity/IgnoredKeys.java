@@ -6,39 +6,40 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The keys of a set that are not used, and why (RFC 7517 §5: a key that is not understood is ignored).
+ * The JWKS keys that the gateway ignores, and the reason for ignoring each one. RFC 7517 §5 recommends ignoring keys
+ * that are not understood.
  *
- * @param count the number of these keys
- * @param worst the worst cause among them; {@link Cause#OTHER_USE} if there are none
- * @param first the first {@value #MOST_TOLD} of them, ordered by their {@code kid}
+ * @param count the total number of ignored keys
+ * @param worst the most severe cause among the ignored keys, or {@link Cause#OTHER_USE} if no key is ignored
+ * @param first the first {@value #MAX_REPORTED} ignored keys, ordered by {@code kid}
  */
 record IgnoredKeys(int count, Cause worst, List<Key> first) {
-    static final int MOST_TOLD = 32;
+    static final int MAX_REPORTED = 32;
     static final IgnoredKeys NONE = new IgnoredKeys(0, Cause.OTHER_USE, List.of());
 
     IgnoredKeys {
         first = List.copyOf(first);
     }
 
-    /** Why a key is not used, the worst last. */
+    /** The possible reasons for ignoring a key, declared from least to most severe. */
     enum Cause {
-        /** It is published for another use than tokens, such as encryption. */
+        /** The key is published for another purpose, such as encryption. */
         OTHER_USE,
-        /** It may be meant for tokens, but tokens cannot be verified with it here. */
+        /** The key may be intended for tokens, but the gateway cannot verify tokens with it. */
         UNUSABLE,
-        /** It is a secret key, which must not be published. */
+        /** The key contains private or symmetric key material, which must not be published. */
         SECRET
     }
 
     /**
-     * One such key.
+     * An ignored key.
      *
-     * @param kid empty: it has none
-     * @param why what was found and what was expected; quotes no key material
+     * @param kid the key id, or empty if the key has none
+     * @param reason an explanation that contains no key material
      */
-    record Key(String kid, Cause cause, String why) {
-        String told() {
-            return (kid.isEmpty() ? "a key without kid" : "key " + Quoted.of(kid)) + ": " + why;
+    record Key(String kid, Cause cause, String reason) {
+        String describe() {
+            return (kid.isEmpty() ? "a key with no key ID" : "key " + Quoted.of(kid)) + ": " + reason;
         }
     }
 
@@ -47,14 +48,17 @@ record IgnoredKeys(int count, Cause worst, List<Key> first) {
                 keys.size(),
                 keys.stream().map(Key::cause).max(Comparator.naturalOrder()).orElse(Cause.OTHER_USE),
                 keys.stream()
-                        .sorted(Comparator.comparing(Key::kid).thenComparing(Key::why))
-                        .limit(MOST_TOLD)
+                        .sorted(Comparator.comparing(Key::kid).thenComparing(Key::reason))
+                        .limit(MAX_REPORTED)
                         .toList());
     }
 
-    /** Returns a line for each of the first keys, and one for the rest. */
-    List<String> told() {
-        List<String> lines = new ArrayList<>(first.stream().map(Key::told).toList());
+    /**
+     * Returns one line for each ignored key in {@link #first}. If that list is truncated, a final line gives the number
+     * of keys that were omitted.
+     */
+    List<String> describe() {
+        List<String> lines = new ArrayList<>(first.stream().map(Key::describe).toList());
         if (count > first.size()) {
             lines.add((count - first.size()) + " more");
         }
@@ -63,6 +67,6 @@ record IgnoredKeys(int count, Cause worst, List<Key> first) {
 
     @Override
     public String toString() {
-        return told().stream().collect(Collectors.joining("; "));
+        return describe().stream().collect(Collectors.joining("; "));
     }
 }

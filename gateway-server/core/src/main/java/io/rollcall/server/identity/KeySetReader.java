@@ -21,10 +21,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads key sets (RFC 7517 §5) key by key. Skips keys that cannot be used, and refuses only what is not a key set.
- * Issuers also publish keys of other uses and kinds, and a set that adds one must still be able to withdraw another.
+ * Parses a JWKS (RFC 7517 §5) one key at a time. Unusable keys are ignored, and parsing fails only if the document is
+ * not a JWKS. Issuers often publish keys of unsupported types or for other purposes. If such a key made the whole
+ * document invalid, the previous keys would stay active, including any key that the issuer has just revoked.
  *
- * <p>Immutable; any thread.
+ * <p>This class is immutable and thread-safe.
  */
 final class KeySetReader {
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -32,70 +33,75 @@ final class KeySetReader {
             .build();
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    private final JWSAlgorithm ofRsa;
+    private final JWSAlgorithm defaultRsaAlgorithm;
 
-    /** @param ofRsa the algorithm of RSA keys that name none */
-    KeySetReader(String ofRsa) {
-        this.ofRsa = JWSAlgorithm.parse(ofRsa);
+    /** @param defaultRsaAlgorithm the algorithm for RSA keys that have no {@code alg} parameter */
+    KeySetReader(String defaultRsaAlgorithm) {
+        this.defaultRsaAlgorithm = JWSAlgorithm.parse(defaultRsaAlgorithm);
     }
 
-    /** @throws IllegalArgumentException if the file cannot be read or is not a key set; the message names it */
+    /** @throws IllegalArgumentException if the file cannot be read or is not a JWKS. The message names the file. */
     TokenKeys load(URI address) {
         Path file = Path.of(address);
         try {
-            return parse("token keys in " + file, new String(SmallFile.bytes(file), StandardCharsets.UTF_8));
+            return parse("signing keys in " + file, new String(SmallFile.bytes(file), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "token keys: " + file + " "
-                            + FileFailure.sentence(
-                                    "cannot be read", e, "check that it is there and readable for the gateway's user"),
+                    "signing keys: " + file + " "
+                            + FileFailure.describe(
+                                    "cannot be read",
+                                    e,
+                                    "check that the file exists and that the gateway's user can read it"),
                     e);
         }
     }
 
     /**
-     * @param source the source of the key set, for the message
-     * @throws IllegalArgumentException if it is not a key set
+     * @param source a description of the document's origin, for error messages
+     * @throws IllegalArgumentException if the document is not a JWKS
      */
     TokenKeys parse(String source, String json) {
         JsonNode root = tree(source, json.startsWith(BYTE_ORDER_MARK) ? json.substring(1) : json);
         if (!root.isObject() || !root.path("keys").isArray()) {
-            throw noKeySet(source, "expected an object with a list 'keys'", null);
+            throw notAKeySet(source, "expected an object with a 'keys' array", null);
         }
         boolean isSpiffeBundle = root.has("spiffe_sequence") || root.has("spiffe_refresh_hint");
         Map<String, Set<TokenKey>> byKid = new LinkedHashMap<>();
-        List<IgnoredKeys.Key> passedOver = new ArrayList<>();
-        for (JsonNode member : root.path("keys")) {
-            PublishedKey published = new PublishedKey(member, isSpiffeBundle);
+        List<IgnoredKeys.Key> ignored = new ArrayList<>();
+        for (JsonNode entry : root.path("keys")) {
+            PublishedKey published = new PublishedKey(entry, isSpiffeBundle);
             try {
-                TokenKey key = published.forTokens(ofRsa);
+                TokenKey key = published.toTokenKey(defaultRsaAlgorithm);
                 add(key, byKid.computeIfAbsent(key.kid(), kid -> new LinkedHashSet<>()));
             } catch (UnusableKeyException e) {
-                passedOver.add(new IgnoredKeys.Key(published.kid(), e.why(), String.valueOf(e.getMessage())));
+                ignored.add(new IgnoredKeys.Key(published.kid(), e.category(), String.valueOf(e.getMessage())));
             }
         }
         List<TokenKey> keys = byKid.values().stream().flatMap(Set::stream).toList();
-        return TokenKeys.of(keys, IgnoredKeys.of(passedOver));
+        return TokenKeys.of(keys, IgnoredKeys.of(ignored));
     }
 
-    /** Adds a key; duplicates count once. */
-    private static void add(TokenKey key, Set<TokenKey> ofItsKid) throws UnusableKeyException {
-        if (ofItsKid.size() == TokenKeys.MOST_CANDIDATES && !ofItsKid.contains(key)) {
+    /**
+     * Adds {@code key} to {@code sameKid}, which holds the keys that have the same {@code kid}. If that set has reached
+     * its size limit, a new key is refused, but a duplicate of a key in the set is still accepted.
+     */
+    private static void add(TokenKey key, Set<TokenKey> sameKid) throws UnusableKeyException {
+        if (sameKid.size() == TokenKeys.MAX_CANDIDATES && !sameKid.contains(key)) {
             throw new UnusableKeyException(
-                    Cause.UNUSABLE, "more keys have this kid than may, " + TokenKeys.MOST_CANDIDATES);
+                    Cause.UNUSABLE, "too many keys share this key ID (kid); the limit is " + TokenKeys.MAX_CANDIDATES);
         }
-        ofItsKid.add(key);
+        sameKid.add(key);
     }
 
     private static JsonNode tree(String source, String json) {
         try {
             return JSON.readTree(json);
         } catch (JacksonException e) {
-            throw noKeySet(source, "expected JSON", e);
+            throw notAKeySet(source, "expected JSON", e);
         }
     }
 
-    private static IllegalArgumentException noKeySet(String source, String expected, @Nullable Exception cause) {
-        return new IllegalArgumentException(source + ": not a JWK set (RFC 7517 §5): " + expected, cause);
+    private static IllegalArgumentException notAKeySet(String source, String expected, @Nullable Exception cause) {
+        return new IllegalArgumentException(source + ": not a JWK set (RFC 7517 §5); " + expected, cause);
     }
 }

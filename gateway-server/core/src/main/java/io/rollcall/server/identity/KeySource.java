@@ -1,29 +1,32 @@
 package io.rollcall.server.identity;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import org.jspecify.annotations.Nullable;
 
-/** The source of one namespace's token keys. Never blocks: it is called on the event loop. */
+/** Provides the token signing keys of one namespace. Methods are called on the event loop and must not block. */
 @FunctionalInterface
 interface KeySource {
-    /** @throws RefusedException KEYS_UNAVAILABLE if there are none */
+    /** @throws RefusedException KEYS_UNAVAILABLE if the keys have not been fetched yet or are too old */
     Keys keys();
 
-    /** The keys in force; null: there are none yet, or no longer. */
-    default @Nullable TokenKeys known() {
+    /** Returns the active keys, or null if they are unavailable. */
+    default @Nullable TokenKeys keysOrNull() {
         try {
             return keys().keys();
         } catch (RefusedException unavailable) {
-            return null; // calls are refused in the meantime
+            return null; // Calls are refused until the keys are available.
         }
     }
 
-    /** Called for a token whose key is not among them: there may be newer keys. */
-    default void unknownKey() {}
+    /** Called when a token was signed with an unknown key, which suggests that the issuer has published new keys. */
+    default void onUnknownKey() {}
 
-    /** @param goodForMillis how long they may be used without asking again */
-    record Keys(TokenKeys keys, long goodForMillis) {
-        /** Keys of a file are valid until it changes. */
+    /**
+     * @param validForMillis how long the keys may be used before the caller must get them from the {@code KeySource}
+     *     again
+     */
+    record Keys(TokenKeys keys, long validForMillis) {
+        /** Wraps keys that were loaded from a file. They stay valid until the file changes. */
         static Keys ofFile(TokenKeys keys) {
             return new Keys(keys, Long.MAX_VALUE);
         }

@@ -1,47 +1,51 @@
 package io.rollcall.server.identity;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A stream with the token that it was accepted with. May be ended from any thread, which its call must support. */
+/**
+ * An open stream and the token that authenticated it. The gateway may close the stream from any thread, so the
+ * underlying call must be thread-safe.
+ */
 public final class OpenStream {
     private final Connection connection;
     private final RequiredCredentials required;
-    private final Consumer<RefusedException> end;
+    private final Consumer<RefusedException> closeCall;
     private volatile @Nullable VerifiedToken token;
-    private volatile boolean isEnded;
+    private volatile boolean isAborted;
 
-    OpenStream(Authentication authentication, RequiredCredentials required, Consumer<RefusedException> end) {
+    OpenStream(Authentication authentication, RequiredCredentials required, Consumer<RefusedException> closeCall) {
         this.connection = authentication.connection();
         this.token = authentication.token();
         this.required = required;
-        this.end = end;
+        this.closeCall = closeCall;
     }
 
     /**
-     * Returns if its token is still valid, or none is needed still.
+     * Checks that the stream's token is still valid. If the stream was opened without a token, checks that the trust
+     * policy still allows the stream to have no token.
      *
-     * @throws RefusedException otherwise
+     * @throws RefusedException if the stream is no longer authenticated
      */
-    void require(TokenCache tokens, TrustPolicy policy, long now) {
+    void requireValid(TokenCache tokens, TrustPolicy policy, long now) {
         VerifiedToken last = token;
         if (last != null || policy.needsToken(required)) {
             token = tokens.verify(connection, policy, last == null ? null : last.header(), last, now);
         }
     }
 
-    /** Whether it was ended for its credentials: later messages of the client are dropped. */
-    public boolean isEnded() {
-        return isEnded;
+    /** Returns whether the gateway has aborted the stream. Further messages from the client are then dropped. */
+    public boolean isAborted() {
+        return isAborted;
     }
 
-    void end(RefusedException why) {
-        isEnded = true;
-        end.accept(why);
+    void abort(RefusedException reason) {
+        isAborted = true;
+        closeCall.accept(reason);
     }
 
-    /** Removes the stream when the call is over. */
+    /** Unregisters the stream after its call has completed or been canceled. */
     public void close() {
         connection.streams().remove(this);
     }

@@ -2,8 +2,8 @@ package io.rollcall.server.identity;
 
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.HandshakeFailure.Reason;
 import java.net.Socket;
 import java.security.cert.CertificateException;
@@ -19,9 +19,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides in the TLS handshake whether the other side is a gateway of the same cluster: its certificate names {@code
- * spiffe://<trust-domain>/ns/gateway/gateway/<name>}, and a CA in {@link Setting#PEER_CA} vouches for it. No host name is
- * checked, as gateways find each other by their identity. Any thread.
+ * Verifies during the TLS handshake that a peer (another gateway) belongs to the same gateway cluster as this gateway.
+ * The peer's certificate must contain the SPIFFE ID {@code spiffe://<trust-domain>/ns/gateway/gateway/<name>} and chain
+ * to a CA in {@link Setting#PEER_CA}. Host names are not verified, because gateways identify each other by SPIFFE ID.
+ * Thread-safe.
  */
 public final class PeerTrust {
     private static final Pattern ID =
@@ -29,93 +30,98 @@ public final class PeerTrust {
 
     private final String trustDomain;
     private final Clock clock;
-    private volatile Files inForce;
+    private volatile TrustMaterial active;
 
     /**
-     * What the files say.
+     * The loaded peer trust bundle and CRLs.
      *
-     * @param generation another one after each change: certificates are checked again then
+     * @param generation incremented on each reload, which causes peer certificates to be validated again
      */
-    private record Files(long generation, TrustBundle bundle, RevocationList withdrawn) {}
+    private record TrustMaterial(long generation, TrustBundle bundle, RevocationList revocations) {}
 
-    private record Vetting(long generation, long untilMillis) {}
+    private record Validation(long generation, long validUntilMillis) {}
 
-    /** @throws IllegalArgumentException if a file cannot be used; the message names it */
+    /** @throws IllegalArgumentException if a file is unreadable or invalid. The message names the file. */
     public PeerTrust(GatewayConfig config, Clock clock) {
         this.trustDomain = config.get(Setting.TRUST_DOMAIN);
         this.clock = clock;
-        this.inForce = load(config, null);
+        this.active = load(config, null);
     }
 
-    /** Reads the files anew. The same errors as at first; what was in force stays then. */
-    public void renew(GatewayConfig config) {
-        inForce = load(config, inForce);
+    /**
+     * Reloads the peer CA and CRL files. If a file is invalid, this method throws {@code IllegalArgumentException} and
+     * the previously loaded CAs and CRLs stay active.
+     */
+    public void reload(GatewayConfig config) {
+        active = load(config, active);
     }
 
-    private Files load(GatewayConfig config, @Nullable Files before) {
+    private TrustMaterial load(GatewayConfig config, @Nullable TrustMaterial previous) {
         Instant now = clock.instant();
         TrustBundle bundle = TrustBundle.load(
                 "peer-ca",
                 config.get(Setting.PEER_CA).orElseThrow(),
                 config.get(Setting.DEV),
-                before == null ? Set.of() : before.bundle.authorities(),
+                previous == null ? Set.of() : previous.bundle.authorities(),
                 now);
-        RevocationList withdrawn = config.get(Setting.PEER_CRL)
+        RevocationList revocations = config.get(Setting.PEER_CRL)
                 .map(file -> RevocationList.load(
-                        "peer-crl", file, bundle, before == null ? Set.of() : before.withdrawn.lists(), now))
+                        "peer-crl", file, bundle, previous == null ? Set.of() : previous.revocations.crls(), now))
                 .orElse(RevocationList.NONE);
-        return new Files(before == null ? 1 : before.generation + 1, bundle, withdrawn);
+        return new TrustMaterial(previous == null ? 1 : previous.generation + 1, bundle, revocations);
     }
 
-    /** Another gateway, by the certificate of its connection. Thread-safe. */
+    /** Another gateway, identified by the certificate that it presented. Thread-safe. */
     public final class Peer {
         private final String id;
         private final X509Certificate[] chain;
-        private volatile Vetting vetting;
+        private volatile Validation validation;
 
-        private Peer(String id, X509Certificate[] chain, Vetting vetting) {
+        private Peer(String id, X509Certificate[] chain, Validation validation) {
             this.id = id;
             this.chain = chain;
-            this.vetting = vetting;
+            this.validation = validation;
         }
 
-        /** The SPIFFE ID. */
+        /** Returns the peer's SPIFFE ID. */
         public String id() {
             return id;
         }
 
         /**
-         * Returns if its certificate is still valid. Cheap unless the files have changed.
+         * Checks that the peer's certificate is still valid. The previous validation result is normally reused. The
+         * certificate is validated again if the CA and CRL files have been reloaded, or if a certificate in its
+         * certification path has expired.
          *
-         * @throws RefusedException otherwise
+         * @throws RefusedException if the certificate is no longer valid
          */
-        public void require() {
-            Vetting last = vetting;
-            if (last.generation != inForce.generation || clock.millis() > last.untilMillis) {
+        public void requireValid() {
+            Validation last = validation;
+            if (last.generation != active.generation || clock.millis() > last.validUntilMillis) {
                 try {
-                    vetting = vet(chain);
+                    validation = validate(chain);
                 } catch (CertificateRefusedException e) {
-                    throw Refusal.CREDENTIAL_WITHDRAWN.because(
-                            "this gateway's certificate is no longer valid here: " + e.getMessage());
+                    throw Refusal.CREDENTIAL_REVOKED.because(
+                            "the peer gateway's certificate is no longer valid: " + e.getMessage());
                 }
             }
         }
     }
 
     /**
-     * Identifies the other side of a connection.
+     * Validates a peer's certificate chain and returns the peer.
      *
-     * @param chain its own certificate first
-     * @throws CertificateRefusedException if it is no gateway of this cluster
+     * @param chain the peer's certificates, leaf first
+     * @throws CertificateRefusedException if the chain does not identify a gateway of this gateway cluster
      */
     public Peer identify(X509Certificate[] chain) throws CertificateRefusedException {
-        return new Peer(id(chain), chain.clone(), vet(chain));
+        return new Peer(id(chain), chain.clone(), validate(chain));
     }
 
     /**
      * Returns the SPIFFE ID of this gateway's own certificate.
      *
-     * @throws IllegalArgumentException if other gateways would refuse it
+     * @throws IllegalArgumentException if other gateways would refuse the certificate
      */
     public String ownId(X509Certificate own) {
         try {
@@ -127,9 +133,9 @@ public final class PeerTrust {
 
     private String id(X509Certificate[] chain) throws CertificateRefusedException {
         if (chain.length == 0) {
-            throw new CertificateRefusedException(Reason.CERTIFICATE_MISSING, "expected a gateway's certificate");
+            throw new CertificateRefusedException(Reason.CERTIFICATE_MISSING, "the peer presented no certificate");
         }
-        String uri = LeafRules.uri(chain[0]);
+        String uri = LeafValidator.uri(chain[0]);
         Matcher parts = ID.matcher(uri);
         if (!parts.matches() || !parts.group(1).equals(trustDomain)) {
             throw new CertificateRefusedException(
@@ -138,37 +144,40 @@ public final class PeerTrust {
         return uri;
     }
 
-    private Vetting vet(X509Certificate[] chain) throws CertificateRefusedException {
-        Files present = inForce;
-        return new Vetting(
-                present.generation, Vouching.until(present.bundle, present.withdrawn, chain, clock.instant()));
+    private Validation validate(X509Certificate[] chain) throws CertificateRefusedException {
+        TrustMaterial current = active;
+        return new Validation(
+                current.generation,
+                ChainValidator.validate(current.bundle, current.revocations, chain, clock.instant()));
     }
 
-    /** Returns trust in any gateway of the cluster: for those that connect here. */
-    public X509ExtendedTrustManager inAll() {
-        return new Trust(this::identify);
+    /** Returns a trust manager for incoming connections, which accepts any gateway of the gateway cluster. */
+    public X509ExtendedTrustManager trustManagerForAnyPeer() {
+        return new PeerTrustManager(this::identify);
     }
 
     /**
-     * Returns trust in one gateway: for connections to it.
+     * Returns a trust manager for outgoing connections, which accepts only the gateway with the given SPIFFE ID.
      *
-     * @param accepted takes it in each handshake
-     * @param refused takes why its certificate is not valid
+     * @param onAccepted called with the peer each time a handshake accepts the peer's certificate
+     * @param onRefused receives the reason if the peer's certificate is invalid
      */
-    public X509ExtendedTrustManager in(String id, Consumer<Peer> accepted, Consumer<Reason> refused) {
-        return new Trust(chain -> {
+    public X509ExtendedTrustManager trustManagerFor(String id, Consumer<Peer> onAccepted, Consumer<Reason> onRefused) {
+        return new PeerTrustManager(chain -> {
             Peer found;
             try {
                 found = identify(chain);
             } catch (CertificateRefusedException e) {
-                refused.accept(e.reason());
+                onRefused.accept(e.reason());
                 throw e;
             }
             if (!found.id().equals(id)) {
                 throw new CertificateRefusedException(
-                        Reason.CERTIFICATE_PROFILE, "expected the gateway " + id + ", found " + found.id());
+                        Reason.CERTIFICATE_PROFILE,
+                        "expected to reach gateway " + id + ", but the peer's certificate identifies gateway "
+                                + found.id());
             }
-            accepted.accept(found);
+            onAccepted.accept(found);
         });
     }
 
@@ -177,11 +186,11 @@ public final class PeerTrust {
         void check(X509Certificate[] chain) throws CertificateException;
     }
 
-    /** Asks the same of clients and servers. */
-    private static final class Trust extends X509ExtendedTrustManager {
+    /** A trust manager that applies the same check to clients and servers. */
+    private static final class PeerTrustManager extends X509ExtendedTrustManager {
         private final Check check;
 
-        Trust(Check check) {
+        PeerTrustManager(Check check) {
             this.check = check;
         }
 

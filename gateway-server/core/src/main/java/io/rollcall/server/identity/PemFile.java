@@ -13,30 +13,31 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** Reads PEM files; every error message names the file's purpose, the file, and what was expected. */
+/** Reads PEM files. Every error message includes the file's purpose, its path and the expected content. */
 public final class PemFile {
     private PemFile() {}
 
-    /** Reads one kind of object. */
+    /** Parses one type of PEM object. */
     private interface Reader<T> {
         T read(byte[] content) throws PemException;
     }
 
     /**
-     * Returns all certificates of the file, in its order; at least one.
+     * Returns all certificates in file order. The result is never empty.
      *
-     * @param purpose what the file is, for the message: "trust bundle of alpha"
-     * @throws IllegalArgumentException if the file cannot be read or holds no certificate
+     * @param purpose a description of the file for error messages, such as "trust bundle of alpha"
+     * @throws IllegalArgumentException if the file cannot be read or contains no certificate
      */
     public static List<X509Certificate> certificates(String purpose, Path file) {
         return read(purpose, file, Pem::certificates);
     }
 
     /**
-     * Returns trust in the CAs of the file, and in no others, for an https server.
+     * Returns a TLS client configuration that accepts an HTTPS server only if its certificate chains to a CA in the
+     * file.
      *
-     * @param purpose as for {@link #certificates}
-     * @throws IllegalArgumentException if the file cannot be read, or holds no CA that can be used
+     * @param purpose a description of the file for error messages
+     * @throws IllegalArgumentException if the file cannot be read or contains no usable CA
      */
     public static ServerTrust serverTrust(String purpose, Path file) {
         try {
@@ -47,18 +48,19 @@ public final class PemFile {
     }
 
     /**
-     * Returns all certificate revocation lists of the file, PEM or DER; at least one.
+     * Returns all CRLs in a PEM or DER file. The result is never empty.
      *
-     * @throws IllegalArgumentException if the file cannot be read or holds none
+     * @throws IllegalArgumentException if the file cannot be read or contains no CRL
      */
     static List<X509CRL> revocationLists(String purpose, Path file) {
         return read(purpose, file, Pem::revocationLists);
     }
 
     /**
-     * Returns the file's private key, without password: RSA, EC or Ed25519, in PKCS#8, PKCS#1 or SEC1.
+     * Returns the unencrypted private key in the file. RSA, EC and Ed25519 keys are supported, in PKCS#8, PKCS#1 or
+     * SEC1 format.
      *
-     * @throws IllegalArgumentException if there is no such key in it; the message quotes nothing of the file
+     * @throws IllegalArgumentException if the file contains no such key. The message never includes file content.
      */
     public static PrivateKey privateKey(String purpose, Path file) {
         return read(purpose, file, Pem::privateKey);
@@ -72,8 +74,10 @@ public final class PemFile {
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     purpose + ": " + file + " "
-                            + FileFailure.sentence(
-                                    "cannot be read", e, "check that it is there and readable for the gateway's user"),
+                            + FileFailure.describe(
+                                    "cannot be read",
+                                    e,
+                                    "check that the file exists and that the gateway's user can read it"),
                     e);
         }
     }

@@ -1,32 +1,32 @@
 package io.rollcall.server.identity;
 
 /**
- * Quotes untrusted values for messages: truncated, and with a question mark for each character that could mislead a
- * terminal, a log or a reader.
+ * Quotes untrusted values for use in messages. Long values are truncated, and any character that could mislead a
+ * terminal, a log parser or a reader is replaced with a question mark.
  */
 public final class Quoted {
-    static final int LONGEST = 100;
+    static final int MAX_LENGTH = 100;
 
     private Quoted() {}
 
     static String of(String value) {
-        return "'" + plain(value, LONGEST) + "'";
+        return "'" + sanitize(value, MAX_LENGTH) + "'";
     }
 
-    /** Returns the value without quotation marks, cut at that many characters. */
-    public static String plain(String value, int longest) {
+    /** Returns the sanitized value without quotation marks, truncated to the given number of code points. */
+    public static String sanitize(String value, int maxLength) {
         StringBuilder text = new StringBuilder();
-        value.codePoints().limit(longest).map(c -> isPlain(c) ? c : '?').forEach(text::appendCodePoint);
-        if (value.codePointCount(0, value.length()) > longest) {
+        value.codePoints().limit(maxLength).map(c -> isPrintable(c) ? c : '?').forEach(text::appendCodePoint);
+        if (value.codePointCount(0, value.length()) > maxLength) {
             text.append('…');
         }
         return text.toString();
     }
 
-    private static boolean isPlain(int codePoint) {
+    private static boolean isPrintable(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,
-                    Character.FORMAT, // includes changes of text direction
+                    Character.FORMAT, // includes the characters that change the text direction
                     Character.LINE_SEPARATOR,
                     Character.PARAGRAPH_SEPARATOR,
                     Character.SURROGATE,

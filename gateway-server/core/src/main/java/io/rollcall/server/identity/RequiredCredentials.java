@@ -1,11 +1,14 @@
 package io.rollcall.server.identity;
 
-/** What a call must bring, so that its caller is authenticated. */
+/** The credentials that a call must present to be authenticated. */
 public enum RequiredCredentials {
-    /** The client certificate of its connection. */
+    /** Only the connection's client certificate. */
     CERTIFICATE,
-    /** The certificate, and a token that matches it. */
+    /** The client certificate and a matching token. */
     CERTIFICATE_AND_TOKEN,
-    /** As the namespace says for xDS and http_sd ({@code mesh-credentials}): both, or the certificate alone. */
-    OF_MESH
+    /**
+     * The client certificate and a token, unless the namespace's {@code discovery-credentials} setting makes the token
+     * optional. This requirement applies to the discovery APIs: xDS and Prometheus HTTP service discovery (http_sd).
+     */
+    DISCOVERY
 }

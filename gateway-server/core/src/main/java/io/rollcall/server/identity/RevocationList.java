@@ -18,146 +18,154 @@ import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * The certificates that the CAs of one namespace have revoked: the entries of all lists of its file (RFC 5280 §5). A
- * certificate on hold counts as revoked. Immutable; any thread.
+ * The certificates that the CAs of one namespace have revoked, merged from all CRLs in the namespace's CRL file (RFC
+ * 5280 §5). A certificate on hold counts as revoked. This class is immutable and thread-safe.
  *
- * <p>An outdated list is still accepted, with an alarm: the previous one is even older, and refusing it would delay the
- * other changes, such as the withdrawal of a token key.
+ * <p>A CRL that is past its {@code nextUpdate} time is accepted, but an alarm is raised. Rejecting the overdue CRL
+ * would only keep an even older CRL active. The rejection would also block the other changes in the same reload, such
+ * as the revocation of a signing key.
  *
- * @param lists the lists of the file
- * @param serials serial numbers of revoked certificates, by issuer
- * @param nextDue when the first of the lists becomes outdated
+ * @param crls the CRLs in the file
+ * @param serials the serial numbers of revoked certificates, by issuer
+ * @param nextUpdate the earliest {@code nextUpdate} time of the CRLs
  */
-record RevocationList(Set<X509CRL> lists, Map<X500Principal, Set<BigInteger>> serials, Optional<Instant> nextDue) {
+record RevocationList(Set<X509CRL> crls, Map<X500Principal, Set<BigInteger>> serials, Optional<Instant> nextUpdate) {
     static final RevocationList NONE = new RevocationList(Set.of(), Map.of(), Optional.empty());
 
-    private static final int CRL_SIGN = 6; // bit of KeyUsage, RFC 5280 §4.2.1.3
+    private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
     RevocationList {
-        lists = Set.copyOf(lists);
+        crls = Set.copyOf(crls);
         serials = Map.copyOf(serials);
     }
 
     /**
-     * @param purpose what the file is, for messages: "revocation list of alpha"
-     * @param known lists already in force: if the CA of one is removed from the bundle, that list is ignored and must
-     *     not prevent the removal
-     * @throws IllegalArgumentException if one of the file's lists cannot be trusted; the message names it
+     * Loads and validates the CRLs in a file.
+     *
+     * @param purpose a description of the file for error messages, such as "revocation list of alpha" for namespace
+     *     alpha
+     * @param activeCrls the CRLs that are currently active. If the CA that issued an active CRL has been removed from
+     *     the bundle, that CRL is skipped instead of rejected, so that a leftover CRL does not prevent the CA's
+     *     removal.
+     * @throws IllegalArgumentException if a CRL in the file is invalid. The message identifies the CRL.
      */
-    static RevocationList load(String purpose, Path file, TrustBundle bundle, Set<X509CRL> known, Instant now) {
-        Set<X509CRL> lists = new HashSet<>(PemFile.revocationLists(purpose, file));
+    static RevocationList load(String purpose, Path file, TrustBundle bundle, Set<X509CRL> activeCrls, Instant now) {
+        Set<X509CRL> crls = new HashSet<>(PemFile.revocationLists(purpose, file));
         Map<X500Principal, Set<BigInteger>> serials = new HashMap<>();
-        Stream.Builder<Instant> due = Stream.builder();
-        for (X509CRL list : lists) {
-            Optional<X509Certificate> signer =
-                    bundle.authorities().stream().filter(ca -> signed(ca, list)).findFirst();
+        Stream.Builder<Instant> nextUpdates = Stream.builder();
+        for (X509CRL crl : crls) {
+            Optional<X509Certificate> signer = bundle.authorities().stream()
+                    .filter(ca -> isSignedBy(ca, crl))
+                    .findFirst();
             if (signer.isEmpty()) {
-                if (known.contains(list)) {
+                if (activeCrls.contains(crl)) {
                     continue;
                 }
-                throw new IllegalArgumentException(name(purpose, file, list)
-                        + "is signed by no CA of the trust bundle; use a list that one of its CAs issued");
+                throw new IllegalArgumentException(name(purpose, file, crl)
+                        + "is not signed by a CA in the trust bundle; use a CRL from one of those CAs");
             }
-            check(list, name(purpose, file, list), now);
-            if (!known.contains(list)) {
-                requireNoOlder(list, signer.get(), lists, known, name(purpose, file, list));
+            check(crl, name(purpose, file, crl), now);
+            if (!activeCrls.contains(crl)) {
+                requireNoRollback(crl, signer.get(), crls, activeCrls, name(purpose, file, crl));
             }
-            if (list.getNextUpdate() != null) {
-                due.add(list.getNextUpdate().toInstant());
+            if (crl.getNextUpdate() != null) {
+                nextUpdates.add(crl.getNextUpdate().toInstant());
             }
-            Set<BigInteger> ofIssuer =
-                    serials.computeIfAbsent(list.getIssuerX500Principal(), issuer -> new HashSet<>());
-            entries(list).forEach(entry -> ofIssuer.add(entry.getSerialNumber()));
+            Set<BigInteger> issuerSerials =
+                    serials.computeIfAbsent(crl.getIssuerX500Principal(), issuer -> new HashSet<>());
+            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
         }
-        return new RevocationList(lists, serials, due.build().min(Comparator.naturalOrder()));
+        return new RevocationList(crls, serials, nextUpdates.build().min(Comparator.naturalOrder()));
     }
 
-    private static String name(String purpose, Path file, X509CRL list) {
-        return purpose + ": " + file + ": the list by '" + list.getIssuerX500Principal() + "' ";
+    private static String name(String purpose, Path file, X509CRL crl) {
+        return purpose + ": " + file + ": the CRL issued by '" + crl.getIssuerX500Principal() + "' ";
     }
 
-    private static void check(X509CRL list, String name, Instant now) {
-        if (list.getThisUpdate().toInstant().isAfter(now.plus(TokenVerifier.MAX_SKEW))) {
-            throw new IllegalArgumentException(
-                    name + "is dated in the future (" + list.getThisUpdate().toInstant() + "); check the clocks");
+    private static void check(X509CRL crl, String name, Instant now) {
+        if (crl.getThisUpdate().toInstant().isAfter(now.plus(TokenVerifier.MAX_SKEW))) {
+            throw new IllegalArgumentException(name + "is dated in the future ("
+                    + crl.getThisUpdate().toInstant() + "); check the clocks of the CA and the gateway");
         }
         try {
-            var unused = Extensions.number(list);
+            var unused = Extensions.crlNumber(crl);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(name + "has a damaged number (cRLNumber); write it again", e);
+            throw new IllegalArgumentException(name + "has a malformed cRLNumber; issue a new CRL", e);
         }
-        Set<String> critical = list.getCriticalExtensionOIDs();
-        boolean isPartOfAnother = critical != null
+        Set<String> critical = crl.getCriticalExtensionOIDs();
+        boolean isDelta = critical != null
                 && critical.stream().anyMatch(oid -> !oid.equals(Extensions.ISSUING_DISTRIBUTION_POINT));
-        boolean isAboutOthers = entries(list).stream().anyMatch(entry -> entry.getCertificateIssuer() != null);
-        if (isPartOfAnother || isAboutOthers) {
+        boolean isIndirect = entries(crl).stream().anyMatch(entry -> entry.getCertificateIssuer() != null);
+        if (isDelta || isIndirect) {
             throw new IllegalArgumentException(
-                    name + "is a delta or an indirect list, which are not supported; use the CA's complete list");
+                    name + "is a delta or indirect CRL, which is not supported; use the CA's complete CRL");
         }
     }
 
     /**
-     * Refuses an older list, since certificates missing from it would become valid again, unless the file also holds a
-     * newer one.
+     * Rejects {@code crl} if it is older than the active CRL from the same CA. Accepting an older CRL would undo the
+     * revocations that were made after it was issued. An older CRL is tolerated if the file also contains a CRL that is
+     * at least as recent as the active CRL.
      */
-    private static void requireNoOlder(
-            X509CRL list, X509Certificate signer, Set<X509CRL> lists, Set<X509CRL> known, String name) {
-        for (X509CRL inForce : known) {
-            boolean hasNoNewer =
-                    lists.stream().allMatch(beside -> !isSameRow(beside, inForce) || isOlder(beside, inForce));
-            if (isOlder(list, inForce) && hasNoNewer && signed(signer, inForce)) {
-                throw new IllegalArgumentException(name + "is older (" + age(list) + ") than the one in force ("
-                        + age(inForce) + "); put the latest there");
+    private static void requireNoRollback(
+            X509CRL crl, X509Certificate signer, Set<X509CRL> crls, Set<X509CRL> activeCrls, String name) {
+        for (X509CRL active : activeCrls) {
+            boolean hasNoNewer = crls.stream().allMatch(other -> !isSameScope(other, active) || isOlder(other, active));
+            if (isOlder(crl, active) && hasNoNewer && isSignedBy(signer, active)) {
+                throw new IllegalArgumentException(name + "is older (" + describeVersion(crl)
+                        + ") than the active CRL (" + describeVersion(active) + "); install the latest CRL");
             }
         }
     }
 
-    /** Lists of one CA with the same scope replace each other (RFC 5280 §5.2.3). */
-    private static boolean isSameRow(X509CRL left, X509CRL right) {
+    /** Returns whether two CRLs have the same issuer and scope, so that one supersedes the other (RFC 5280 §5.2.3). */
+    private static boolean isSameScope(X509CRL left, X509CRL right) {
         return left.getIssuerX500Principal().equals(right.getIssuerX500Principal())
                 && Arrays.equals(
                         left.getExtensionValue(Extensions.ISSUING_DISTRIBUTION_POINT),
                         right.getExtensionValue(Extensions.ISSUING_DISTRIBUTION_POINT));
     }
 
-    /** Compares by number, or by date if one has no number. */
-    private static boolean isOlder(X509CRL list, X509CRL reference) {
-        if (!isSameRow(list, reference)) {
+    /**
+     * Returns whether {@code crl} is older than {@code reference}. Compares their CRL numbers, or their
+     * {@code thisUpdate} times if either CRL has no number.
+     */
+    private static boolean isOlder(X509CRL crl, X509CRL reference) {
+        if (!isSameScope(crl, reference)) {
             return false;
         }
-        Optional<BigInteger> number = Extensions.number(list);
-        Optional<BigInteger> least = Extensions.number(reference);
-        if (number.isPresent() && least.isPresent()) {
-            return number.get().compareTo(least.get()) < 0;
+        Optional<BigInteger> number = Extensions.crlNumber(crl);
+        Optional<BigInteger> referenceNumber = Extensions.crlNumber(reference);
+        if (number.isPresent() && referenceNumber.isPresent()) {
+            return number.get().compareTo(referenceNumber.get()) < 0;
         }
-        return list.getThisUpdate()
+        return crl.getThisUpdate()
                 .toInstant()
                 .isBefore(reference.getThisUpdate().toInstant());
     }
 
-    private static String age(X509CRL list) {
-        return Extensions.number(list)
-                        .map(number -> "number " + number + " of ")
-                        .orElse("of ")
-                + list.getThisUpdate().toInstant();
+    private static String describeVersion(X509CRL crl) {
+        return Extensions.crlNumber(crl)
+                        .map(number -> "number " + number + ", issued ")
+                        .orElse("issued ")
+                + crl.getThisUpdate().toInstant();
     }
 
-    private static Set<? extends X509CRLEntry> entries(X509CRL list) {
-        Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
+    private static Set<? extends X509CRLEntry> entries(X509CRL crl) {
+        Set<? extends X509CRLEntry> entries = crl.getRevokedCertificates();
         return entries == null ? Set.of() : entries;
     }
 
-    private static boolean signed(X509Certificate ca, X509CRL list) {
+    private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {
         boolean[] usage = ca.getKeyUsage();
-        if (!ca.getSubjectX500Principal().equals(list.getIssuerX500Principal())
-                || (usage != null && !usage[CRL_SIGN])) {
+        if (!ca.getSubjectX500Principal().equals(crl.getIssuerX500Principal()) || (usage != null && !usage[CRL_SIGN])) {
             return false;
         }
         try {
-            list.verify(ca.getPublicKey());
+            crl.verify(ca.getPublicKey());
             return true;
         } catch (GeneralSecurityException e) {
-            return false; // by another CA of the same name, or changed since
+            return false; // The CRL was signed by another CA of the same name, or was modified.
         }
     }
 

@@ -15,50 +15,55 @@ import java.util.regex.Pattern;
  * spiffe://example.org/ns/alpha/operator/admin
  * </pre>
  *
- * One pattern defines the syntax: it permits no port, query, fragment, user, percent-encoding or empty segment. So each
- * identity has exactly one spelling, and equal strings mean equal identities.
+ * The syntax permits no port, query, fragment, user info, percent-encoding or empty segment. Each identity therefore
+ * has exactly one string form, and identities can be compared as strings.
  */
 record SpiffeId(String trustDomain, Caller caller) {
     private static final int MAX_LENGTH = 2048; // SPIFFE-ID §2.3
 
-    // The hyphen comes last: "[.-_]" would be a range that admits '/', ':', ';' and '@'.
-    private static final Pattern SHAPE =
+    // Keep the hyphen last in each character class. In "[.-_]", the hyphen would define a range that includes '/', ':',
+    // ';' and '@'.
+    private static final Pattern PATTERN =
             Pattern.compile("spiffe://([a-z0-9._-]{1,255})/ns/([a-z0-9-]+)/(node|operator)/([A-Za-z0-9._-]+)");
 
-    /** @throws IllegalArgumentException if it does not have this form; the message does not quote it */
+    /**
+     * @throws IllegalArgumentException if the URI is not the SPIFFE ID of a node or an operator. The message does not
+     *     include the URI.
+     */
     static SpiffeId parse(String uri) {
-        Matcher shape = SHAPE.matcher(uri);
-        if (uri.length() > MAX_LENGTH || !shape.matches()) {
+        Matcher matcher = PATTERN.matcher(uri);
+        if (uri.length() > MAX_LENGTH || !matcher.matches()) {
             throw new IllegalArgumentException(
                     "expected spiffe://<trust-domain>/ns/<namespace>/node/<id> or …/operator/<name>");
         }
-        String last = shape.group(4);
-        if (isDots(shape.group(1)) || isDots(last)) {
-            throw new IllegalArgumentException("expected no segment '.' or '..' in a SPIFFE ID");
+        String last = matcher.group(4);
+        if (isDotSegment(matcher.group(1)) || isDotSegment(last)) {
+            throw new IllegalArgumentException("a SPIFFE ID must not contain a '.' or '..' segment");
         }
-        NamespaceName namespace = new NamespaceName(shape.group(2));
-        Caller caller = shape.group(3).equals("node")
+        NamespaceName namespace = new NamespaceName(matcher.group(2));
+        Caller caller = matcher.group(3).equals("node")
                 ? new NodeCaller(namespace, NodeId.parse(last))
                 : new OperatorCaller(namespace, last);
-        return new SpiffeId(shape.group(1), caller);
+        return new SpiffeId(matcher.group(1), caller);
     }
 
     /**
-     * Returns the same identity with the namespace's name as the gateway holds it. Equal names are then one object, so
-     * that looking one up, several times for each call, compares no text.
+     * Returns a copy of this ID that refers to {@code canonical}, the one instance of the namespace's name that the
+     * whole gateway shares. Every gRPC call looks up its namespace in several maps. With the shared instance, those
+     * lookups match by reference and do not have to compare strings.
      */
-    SpiffeId in(NamespaceName same) {
-        Caller its = caller instanceof NodeCaller node
-                ? new NodeCaller(same, node.node())
-                : new OperatorCaller(same, ((OperatorCaller) caller).name());
-        return new SpiffeId(trustDomain, its);
+    SpiffeId withNamespace(NamespaceName canonical) {
+        Caller canonicalCaller = caller instanceof NodeCaller node
+                ? new NodeCaller(canonical, node.node())
+                : new OperatorCaller(canonical, ((OperatorCaller) caller).name());
+        return new SpiffeId(trustDomain, canonicalCaller);
     }
 
-    private static boolean isDots(String segment) {
+    private static boolean isDotSegment(String segment) {
         return segment.equals(".") || segment.equals("..");
     }
 
-    /** Returns its only spelling. */
+    /** Returns the canonical string form. */
     @Override
     public String toString() {
         return "spiffe://" + trustDomain + "/ns/" + caller;

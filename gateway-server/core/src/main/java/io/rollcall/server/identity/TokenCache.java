@@ -2,23 +2,27 @@ package io.rollcall.server.identity;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import java.time.Instant;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers verified tokens, so that {@link TokenVerifier} checks each only once: heartbeats send the same token every
- * time. The certificate's namespace, never a claim, selects the verifier.
+ * Caches verified tokens. A client sends the same token with every heartbeat, and the cache lets {@link TokenVerifier}
+ * check that token only once. The namespace in the client certificate determines which verifier is used; the token's
+ * claims never do.
  *
- * <pre>
- * header ──► equal to the connection's last? ──► in the shared cache? ──► TokenVerifier: signature and claims
- *                 40 ns                             1 µs                    up to 0.2 ms
- * </pre>
+ * <p>The {@code authorization} header is checked in these steps, stopping at the first cache hit:
  *
- * A verified token is valid until {@code exp} plus the allowed skew, and only under the trust policy it was verified
- * under. Any thread; never blocks.
+ * <ol>
+ *   <li>Compare the header with the last header that was accepted on the same connection (40 ns).
+ *   <li>Look up the header in the cache that all connections share (1 µs).
+ *   <li>Verify the token's signature and claims with {@link TokenVerifier} (up to 0.2 ms).
+ * </ol>
+ *
+ * A cache entry is valid until the token's {@code exp} time plus the allowed clock skew, or until the namespace's trust
+ * policy changes. This class is thread-safe and never blocks.
  */
 public final class TokenCache {
     static final int MAX_TOKEN_LENGTH = 4096;
@@ -34,17 +38,19 @@ public final class TokenCache {
             .executor(Runnable::run)
             .build();
 
-    /** How many tokens had their signature and claims checked since the start, without those found in the caches. */
+    /** Returns the number of full token verifications since startup. Cache hits are not counted. */
     public long verifications() {
         return verifications.sum();
     }
 
     /**
-     * Returns if the header's token is valid for the connection now.
+     * Verifies that the token in the header is currently valid for the connection.
      *
-     * @param header the {@code authorization} header, null if there was none
-     * @param last the last verified token of this connection; the same is returned while it is valid
-     * @throws RefusedException otherwise; CREDENTIAL_WITHDRAWN if it was valid until its keys or rules changed
+     * @param header the {@code authorization} header, or null if there was none
+     * @param last the token that was most recently verified on this connection. If this token matches the header and is
+     *     still valid, it is returned without being verified again.
+     * @throws RefusedException if the token is invalid. The reason is CREDENTIAL_REVOKED if the token was accepted on
+     *     this connection earlier but a change to the keys or the trust policy has invalidated it.
      */
     VerifiedToken verify(
             Connection connection,
@@ -53,17 +59,17 @@ public final class TokenCache {
             @Nullable VerifiedToken last,
             long now) {
         if (header == null) {
-            throw Refusal.TOKEN_MISSING.because("expected the header 'authorization: Bearer <JWT>'");
+            throw Refusal.TOKEN_MISSING.because("the call has no token; send the header 'authorization: Bearer <JWT>'");
         }
-        if (last != null && last.covers(header, policy.generation(), now)) {
+        if (last != null && last.isValidFor(header, policy.generation(), now)) {
             return last;
         }
         try {
             return lookUp(connection, policy, header, now);
         } catch (RefusedException e) {
-            boolean wasGood = last != null && last.header().equals(header);
-            if (wasGood && e.refusal() != Refusal.TOKEN_EXPIRED && e.refusal() != Refusal.KEYS_UNAVAILABLE) {
-                throw Refusal.CREDENTIAL_WITHDRAWN.because("token: it was withdrawn; get a new one and connect again");
+            boolean wasValid = last != null && last.header().equals(header);
+            if (wasValid && e.refusal() != Refusal.TOKEN_EXPIRED && e.refusal() != Refusal.KEYS_UNAVAILABLE) {
+                throw Refusal.CREDENTIAL_REVOKED.because("the token has been revoked; get a new token and reconnect");
             }
             throw e;
         }
@@ -77,18 +83,19 @@ public final class TokenCache {
             throw TokenVerifier.malformed("longer than " + MAX_TOKEN_LENGTH + " characters");
         }
         String token = header.substring(SCHEME.length());
-        // The library would ignore them, and a token would have many encodings.
+        // Refuse surrounding whitespace. The Nimbus JWT parser would ignore the whitespace, so a client could send one
+        // token as many different header values.
         if (token.trim().length() < token.length()) {
-            throw TokenVerifier.malformed("blanks or control characters around it");
+            throw TokenVerifier.malformed("has leading or trailing whitespace or control characters");
         }
         CacheKey key = new CacheKey(connection.thumbprint(), header);
         VerifiedToken cached = cache.getIfPresent(key);
-        if (cached != null && cached.covers(header, policy.generation(), now)) {
+        if (cached != null && cached.isValidFor(header, policy.generation(), now)) {
             return cached;
         }
         verifications.increment();
-        TokenVerifier.Good good = policy.tokens().verify(token, connection, Instant.ofEpochMilli(now));
-        VerifiedToken verified = new VerifiedToken(header, good.id(), policy.generation(), good.untilMillis());
+        TokenVerifier.Result result = policy.tokens().verify(token, connection, Instant.ofEpochMilli(now));
+        VerifiedToken verified = new VerifiedToken(header, result.id(), policy.generation(), result.validUntilMillis());
         cache.put(key, verified);
         return verified;
     }

@@ -1,23 +1,24 @@
 package io.rollcall.server.identity;
 
 import com.nimbusds.jose.Payload;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims of a token (RFC 7519 §4), each read with its required type. Not read by the library, which turns an {@code
- * exp} beyond its range into one in the past, and truncates fractions of seconds.
+ * Provides typed access to the claims of a token (RFC 7519 §4). This class replaces the claims parser of the Nimbus JWT
+ * library, which truncates fractional seconds and turns a very large {@code exp} into a date in the past through
+ * overflow.
  *
- * <p>Every method throws {@link RefusedException}, TOKEN_MALFORMED, if a claim is present but has another type.
+ * <p>Every accessor throws a {@link RefusedException} with reason TOKEN_MALFORMED if the claim has the wrong type.
  */
 final class TokenClaims {
-    /** The year 9999, the last that RFC 3339 can write. */
-    private static final double LATEST_SECONDS = 253_402_300_799d;
+    /** The end of the year 9999, the latest time that RFC 3339 can represent. */
+    private static final double MAX_EPOCH_SECONDS = 253_402_300_799d;
 
-    private static final int MILLIS = 1000;
+    private static final int MILLIS_PER_SECOND = 1000;
 
     private final Map<String, Object> claims;
 
@@ -28,33 +29,33 @@ final class TokenClaims {
     static TokenClaims of(Payload payload) {
         Map<String, Object> claims = payload.toJSONObject();
         if (claims == null) {
-            throw TokenVerifier.malformed("its claims (expected: a JSON object, each claim once)");
+            throw TokenVerifier.malformed("invalid claims (expected: a JSON object without duplicate claims)");
         }
         return new TokenClaims(claims);
     }
 
-    /** @return null: it is not there */
+    /** Returns a string claim, or null if it is absent. */
     @Nullable
-    String text(String name) {
+    String string(String name) {
         Object value = claims.get(name);
         if (value != null && !(value instanceof String)) {
-            throw wrongType(name, value, "text");
+            throw wrongType(name, value, "a string");
         }
         return (String) value;
     }
 
-    String requiredText(String name) {
-        return require(text(name), name);
+    String requiredString(String name) {
+        return require(string(name), name);
     }
 
-    /** Returns one text or a list of them (RFC 7519 §4.1.3). */
-    List<String> requiredTexts(String name) {
+    /** Returns a required claim that is either a string or an array of strings (RFC 7519 §4.1.3). */
+    List<String> requiredStrings(String name) {
         Object value = require(claims.get(name), name);
-        if (value instanceof String one) {
-            return List.of(one);
+        if (value instanceof String single) {
+            return List.of(single);
         }
         if (!(value instanceof List<?> list) || !list.stream().allMatch(String.class::isInstance)) {
-            throw wrongType(name, value, "text, or a list of texts");
+            throw wrongType(name, value, "a string or an array of strings");
         }
         if (list.isEmpty()) {
             throw TokenVerifier.malformed("claim " + name + " is missing");
@@ -65,7 +66,7 @@ final class TokenClaims {
     /**
      * Returns a NumericDate (RFC 7519 §2), including fractions of a second.
      *
-     * @return to the millisecond; null: it is absent
+     * @return the time with millisecond precision, or null if the claim is absent
      */
     @Nullable
     Instant time(String name) {
@@ -77,18 +78,18 @@ final class TokenClaims {
             throw wrongType(name, value, "a number of seconds since 1970");
         }
         double seconds = number.doubleValue();
-        if (!(Math.abs(seconds) <= LATEST_SECONDS)) {
-            throw TokenVerifier.malformed("claim " + name + " " + Quoted.of(number.toString())
+        if (!(Math.abs(seconds) <= MAX_EPOCH_SECONDS)) {
+            throw TokenVerifier.malformed("claim " + name + " is out of range: " + Quoted.of(number.toString())
                     + " (expected: seconds since 1970, up to the year 9999)");
         }
-        return Instant.ofEpochMilli(Math.round(seconds * MILLIS));
+        return Instant.ofEpochMilli(Math.round(seconds * MILLIS_PER_SECOND));
     }
 
     Instant requiredTime(String name) {
         return require(time(name), name);
     }
 
-    /** @return null: it is not there */
+    /** Returns a JSON object claim, or null if it is absent. */
     @Nullable
     Map<?, ?> object(String name) {
         Object value = claims.get(name);
@@ -111,14 +112,14 @@ final class TokenClaims {
 
     private static String type(Object value) {
         if (value instanceof String) {
-            return "text";
+            return "a string";
         }
         if (value instanceof Number) {
             return "a number";
         }
         if (value instanceof List) {
-            return "a list";
+            return "an array";
         }
-        return value instanceof Map ? "an object" : "true or false";
+        return value instanceof Map ? "an object" : "a boolean";
     }
 }

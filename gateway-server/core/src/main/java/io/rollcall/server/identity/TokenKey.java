@@ -6,19 +6,20 @@ import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jwt.SignedJWT;
 
 /**
- * A public key with its one algorithm (RFC 8725 §3.1). Two keys are equal if they verify the same tokens. Immutable;
- * any thread.
+ * A public key that verifies tokens with exactly one algorithm (RFC 8725 §3.1). Two keys are equal if they have the
+ * same {@code kid}, algorithm and key material. This class is immutable and thread-safe.
  *
- * @param thumbprint of the public key (RFC 7638)
+ * @param thumbprint the JWK thumbprint of the public key (RFC 7638)
  */
 record TokenKey(String kid, JWSAlgorithm algorithm, String thumbprint, JWSVerifier verifier) {
 
-    /** Whether this key, with its algorithm, signed the token. */
-    boolean signed(SignedJWT token) {
+    /** Returns whether the token's signature was made with this key, using the algorithm that this key is meant for. */
+    boolean verifies(SignedJWT token) {
         try {
             return algorithm.equals(token.getHeader().getAlgorithm()) && token.verify(verifier);
         } catch (JOSEException e) {
-            // Nimbus throws for signatures that it cannot check: they are not by this key.
+            // The Nimbus JWT library throws if this key is unsuitable for checking the signature. Treat that case as a
+            // signature mismatch.
             return false;
         }
     }

@@ -11,41 +11,44 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that sign one namespace's tokens. Immutable. Without any key, all tokens are refused: an empty set is a
- * withdrawal, and so is a set without usable keys.
+ * The keys that verify the tokens of one namespace. If the JWKS is empty or has no usable keys, all tokens are refused.
+ * Immutable.
  *
- * <pre>
- *   kid "a" → ES256          a token with kid a and ES256: one key
- *   kid "b" → RS256, PS256   a token with kid b and PS256: one key; RFC 7517 §4.5 lets keys share a kid
- *   ES256   → "a"            a token without kid, if permitted: all keys of its algorithm
- * </pre>
+ * <p>A token with a {@code kid} header is checked against the keys with that {@code kid} and the token's algorithm.
+ * Several keys may share a {@code kid} (RFC 7517 §4.5). A token without {@code kid}, if the namespace permits such
+ * tokens, is checked against all keys for its algorithm.
  *
- * @param byKid at most {@value #MOST_CANDIDATES} for each {@code kid}
- * @param byAlgorithm the same keys; at most one more than {@value #MOST_CANDIDATES} for each algorithm
+ * @param byKid the keys by {@code kid}, with at most {@value #MAX_CANDIDATES} per entry
+ * @param byAlgorithm the keys by algorithm. Each list holds at most {@value #MAX_CANDIDATES} + 1 keys; the extra key
+ *     only indicates that there are too many to try.
  */
 record TokenKeys(
-        Map<String, List<TokenKey>> byKid, Map<JWSAlgorithm, List<TokenKey>> byAlgorithm, IgnoredKeys passedOver) {
-    /** The most signatures that are checked for one token: one of ES512 takes about a millisecond. */
-    static final int MOST_CANDIDATES = 4;
+        Map<String, List<TokenKey>> byKid, Map<JWSAlgorithm, List<TokenKey>> byAlgorithm, IgnoredKeys ignored) {
+    /**
+     * The maximum number of keys tried for one token. The number is limited because each attempt takes up to about a
+     * millisecond (for ES512).
+     */
+    static final int MAX_CANDIDATES = 4;
 
     TokenKeys {
         byKid = Map.copyOf(byKid);
         byAlgorithm = Map.copyOf(byAlgorithm);
     }
 
-    /** @param keys at most {@value #MOST_CANDIDATES} for each {@code kid} */
-    static TokenKeys of(Collection<TokenKey> keys, IgnoredKeys passedOver) {
+    /** @param keys the usable keys, of which at most {@value #MAX_CANDIDATES} may share a {@code kid} */
+    static TokenKeys of(Collection<TokenKey> keys, IgnoredKeys ignored) {
         return new TokenKeys(
                 grouped(keys, TokenKey::kid, Integer.MAX_VALUE),
-                grouped(keys, TokenKey::algorithm, MOST_CANDIDATES + 1),
-                passedOver);
+                grouped(keys, TokenKey::algorithm, MAX_CANDIDATES + 1),
+                ignored);
     }
 
-    private static <K> Map<K, List<TokenKey>> grouped(Collection<TokenKey> keys, Function<TokenKey, K> by, int most) {
+    private static <K> Map<K, List<TokenKey>> grouped(
+            Collection<TokenKey> keys, Function<TokenKey, K> classifier, int maxGroupSize) {
         Map<K, List<TokenKey>> groups = new LinkedHashMap<>();
         for (TokenKey key : keys) {
-            List<TokenKey> group = groups.computeIfAbsent(by.apply(key), any -> new ArrayList<>());
-            if (group.size() < most) {
+            List<TokenKey> group = groups.computeIfAbsent(classifier.apply(key), any -> new ArrayList<>());
+            if (group.size() < maxGroupSize) {
                 group.add(key);
             }
         }
@@ -53,34 +56,42 @@ record TokenKeys(
         return groups;
     }
 
-    /** How many keys verify tokens. */
+    /** Returns the number of usable keys. */
     int count() {
         return byKid.values().stream().mapToInt(List::size).sum();
     }
 
-    /** Returns the keys with this {@code kid}; empty: none. */
-    List<TokenKey> named(String kid) {
+    /** Returns the keys with this {@code kid}, or an empty list if there are none. */
+    List<TokenKey> withKid(String kid) {
         return byKid.getOrDefault(kid, List.of());
     }
 
-    /** Returns the keys for an algorithm; more than {@link #MOST_CANDIDATES} are too many to try. */
+    /**
+     * Returns the keys that use the given algorithm. A list with more than {@link #MAX_CANDIDATES} entries means that
+     * there are too many keys to try on one token. Such a list may be incomplete.
+     */
     List<TokenKey> forAlgorithm(JWSAlgorithm algorithm) {
         return byAlgorithm.getOrDefault(algorithm, List.of());
     }
 
-    /** Why the key with this {@code kid} is not used; null: no such key was skipped, or too many were. */
+    /**
+     * Returns the reason why the gateway ignores the key with this {@code kid}, or null if no reason is recorded.
+     * Reasons are recorded only for the first few ignored keys.
+     */
     @Nullable
-    String whyPassedOver(String kid) {
-        return passedOver.first().stream()
+    String ignoreReason(String kid) {
+        return ignored.first().stream()
                 .filter(key -> key.kid().equals(kid) && !kid.isEmpty())
-                .map(IgnoredKeys.Key::why)
+                .map(IgnoredKeys.Key::reason)
                 .findFirst()
                 .orElse(null);
     }
 
-    /** Whether both verify the same tokens and skip the same keys, regardless of order. */
+    /**
+     * Returns whether this key set and {@code other} have the same usable keys and the same ignored keys, in any order.
+     */
     boolean isSameAs(TokenKeys other) {
-        return passedOver.equals(other.passedOver) && sorted().equals(other.sorted());
+        return ignored.equals(other.ignored) && sorted().equals(other.sorted());
     }
 
     private List<String> sorted() {

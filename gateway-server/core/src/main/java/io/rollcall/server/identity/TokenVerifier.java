@@ -3,8 +3,8 @@ package io.rollcall.server.identity;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.server.config.NamespaceConfig;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -18,18 +18,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies a token by the rules of one namespace: signed by its keys, about the certificate's holder, for this gateway,
- * valid now, and bound to the certificate (RFC 7519 §4.1, RFC 8705 §3.1, RFC 8725 §3). If the binding is not required,
- * a JWT-SVID as defined by SPIFFE is accepted:
+ * Verifies tokens for one namespace (RFC 7519 §4.1, RFC 8725 §3). A token must be signed with one of the namespace's
+ * keys and must not have expired. The token's subject must be the client certificate's SPIFFE ID, and the token's
+ * audience must include this gateway. By default, the token must also be bound to the client certificate (RFC 8705
+ * §3.1). A namespace can make this binding optional in order to accept plain SPIFFE JWT-SVIDs. The required JWT claims
+ * and headers differ between the two modes:
  *
  * <pre>
- *              sub aud exp   iss            iat, jti       cnf        header kid
- *   bound      required      required       required       required   required
- *   otherwise  required      if configured  if present     if present if the keys of its algorithm are too many to try
+ *                          if binding is required   if binding is optional
+ *   claims sub, aud, exp   required                 required
+ *   claim iss              required                 required if an issuer is configured
+ *   claims iat, jti, cnf   required                 checked if present
+ *   header kid             required                 required if there are too many keys to try them all
  * </pre>
  *
- * Messages name the value found and the value expected. Of a token they quote only single values, truncated and
- * sanitized, to the caller that sent them.
+ * Error messages are returned to the caller that sent the token, and state the actual and the expected value. A message
+ * never contains the whole token. Values that are quoted from the token are truncated and sanitized.
  */
 final class TokenVerifier {
     static final Duration MAX_SKEW = Duration.ofSeconds(30);
@@ -40,7 +44,7 @@ final class TokenVerifier {
     private final Duration maxLifetime;
     private final boolean requireBinding;
     private final KeySource keys;
-    private final SignatureRules signatures;
+    private final SignatureVerifier signatures;
 
     TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
         this.issuer = namespace.issuer();
@@ -48,36 +52,38 @@ final class TokenVerifier {
         this.maxLifetime = maxLifetime;
         this.requireBinding = namespace.requireTokenBinding();
         this.keys = keys;
-        this.signatures = new SignatureRules(requireBinding, keys::unknownKey);
+        this.signatures = new SignatureVerifier(requireBinding, keys::onUnknownKey);
     }
 
-    /** The source of the keys that verify the token. */
+    /** Returns the source of the signing keys. */
     KeySource keys() {
         return keys;
     }
 
     /**
-     * A valid token.
+     * The result of a successful verification.
      *
-     * @param id its {@code jti}, or {@code sha256:} and a hash of a token that has none
-     * @param untilMillis when it expires, skew included, or its keys do; milliseconds since the epoch
+     * @param id the token's {@code jti} claim, or {@code sha256:} followed by a hash of the token if it has no such
+     *     claim
+     * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
+     *     is earlier, in milliseconds since the epoch
      */
-    record Good(String id, long untilMillis) {}
+    record Result(String id, long validUntilMillis) {}
 
-    /** @throws RefusedException if it is not valid */
-    Good verify(String jwt, Connection connection, Instant now) {
+    /** @throws RefusedException if the token is invalid or the signing keys are unavailable */
+    Result verify(String jwt, Connection connection, Instant now) {
         SignedJWT token = parse(jwt);
         signatures.checkHeader(token.getHeader());
-        KeySource.Keys present = keys.keys();
-        signatures.check(token, present.keys());
+        KeySource.Keys current = keys.keys();
+        signatures.check(token, current.keys());
         TokenClaims claims = TokenClaims.of(token.getPayload());
-        checkParties(claims, connection);
+        checkIssuerSubjectAndAudience(claims, connection);
         checkBinding(claims.object("cnf"), connection);
         String id = id(claims, jwt);
-        long goodFor = Math.min(
-                present.goodForMillis(),
+        long validForMillis = Math.min(
+                current.validForMillis(),
                 Duration.between(now, checkTimes(claims, now)).toMillis());
-        return new Good(id, now.toEpochMilli() + goodFor);
+        return new Result(id, now.toEpochMilli() + validForMillis);
     }
 
     private static SignedJWT parse(String jwt) {
@@ -91,47 +97,48 @@ final class TokenVerifier {
     private void checkBinding(@Nullable Map<?, ?> confirmation, Connection connection) {
         if (confirmation == null) {
             if (requireBinding) {
-                throw Refusal.TOKEN_UNBOUND.because("token: claim cnf.x5t#S256 is missing (RFC 8705)");
+                throw Refusal.TOKEN_UNBOUND.because(
+                        "token: not bound to a client certificate, because claim cnf.x5t#S256 is missing (RFC 8705)");
             }
             return;
         }
         byte[] expected = connection.thumbprint().getBytes(StandardCharsets.US_ASCII);
-        Object came = confirmation.get("x5t#S256");
-        if (!(came instanceof String thumbprint)
+        Object actual = confirmation.get("x5t#S256");
+        if (!(actual instanceof String thumbprint)
                 || !MessageDigest.isEqual(expected, thumbprint.getBytes(StandardCharsets.UTF_8))) {
             throw Refusal.TOKEN_UNBOUND.because("token: cnf.x5t#S256 "
-                    + (came instanceof String text ? Quoted.of(text) : "is missing or no text")
-                    + " is not this connection's certificate (expected: " + connection.thumbprint() + ")");
+                    + (actual instanceof String text ? Quoted.of(text) : "(missing or not a string)")
+                    + " does not match this connection's certificate (expected: " + connection.thumbprint() + ")");
         }
     }
 
-    private void checkParties(TokenClaims claims, Connection connection) {
+    private void checkIssuerSubjectAndAudience(TokenClaims claims, Connection connection) {
         if (issuer.isPresent()) {
-            requireEqual("iss", claims.requiredText("iss"), issuer.get());
+            requireEqual("iss", claims.requiredString("iss"), issuer.get());
         }
-        requireEqual("sub", claims.requiredText("sub"), connection.spiffeId());
-        List<String> audiences = claims.requiredTexts("aud");
+        requireEqual("sub", claims.requiredString("sub"), connection.spiffeId());
+        List<String> audiences = claims.requiredStrings("aud");
         if (!audiences.contains(audience)) {
             String first = Quoted.of(audiences.get(0));
-            throw Refusal.TOKEN_FOREIGN.because("token: aud " + first
+            throw Refusal.TOKEN_INVALID.because("token: claim aud is " + first
                     + (audiences.size() > 1 ? " and " + (audiences.size() - 1) + " more" : "") + " (expected: "
                     + audience + ")");
         }
     }
 
-    private static void requireEqual(String name, String came, String expected) {
-        if (!came.equals(expected)) {
-            throw Refusal.TOKEN_FOREIGN.because(
-                    "token: " + name + " " + Quoted.of(came) + " (expected: " + expected + ")");
+    private static void requireEqual(String name, String actual, String expected) {
+        if (!actual.equals(expected)) {
+            throw Refusal.TOKEN_INVALID.because(
+                    "token: claim " + name + " is " + Quoted.of(actual) + " (expected: " + expected + ")");
         }
     }
 
     /**
-     * Returns the id for the audit log: the {@code jti}, or else a value that distinguishes tokens without revealing
-     * them.
+     * Returns the token id for the audit log, which is the {@code jti} claim. If the token has no such claim, returns a
+     * hash that identifies the token without revealing its contents.
      */
     private String id(TokenClaims claims, String jwt) {
-        String id = requireBinding ? claims.requiredText("jti") : claims.text("jti");
+        String id = requireBinding ? claims.requiredString("jti") : claims.string("jti");
         if (id != null && id.isEmpty()) {
             throw malformed("claim jti is empty");
         }
@@ -143,7 +150,7 @@ final class TokenVerifier {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(jwt.getBytes(StandardCharsets.UTF_8));
             return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
@@ -153,31 +160,33 @@ final class TokenVerifier {
         Instant latest = now.plus(MAX_SKEW);
         refuseFuture("iat", issued, latest);
         refuseFuture("nbf", claims.time("nbf"), latest);
-        // Without iat: as if issued now, by a clock that may be ahead.
+        // If the token has no iat claim, compute its lifetime from the latest acceptable issue time, which is now plus
+        // the maximum clock skew.
         Duration lifetime = Duration.between(issued == null ? latest : issued, expiry);
         if (issued != null && lifetime.isNegative()) {
-            throw malformed("exp " + expiry + " is before iat " + issued);
+            throw malformed("claim exp (" + expiry + ") is before claim iat (" + issued + ")");
         }
         if (lifetime.compareTo(maxLifetime) > 0) {
-            throw malformed("lifetime of " + lifetime.toSeconds() + "s " + (issued == null ? "left" : "from iat to exp")
-                    + " (expected: at most " + maxLifetime.toSeconds() + "s)");
+            throw malformed("lifetime is too long: " + lifetime.toSeconds() + "s "
+                    + (issued == null ? "remaining" : "from iat to exp") + " (expected: at most "
+                    + maxLifetime.toSeconds() + "s)");
         }
-        Instant end = expiry.plus(MAX_SKEW);
-        if (!now.isBefore(end)) {
+        Instant validUntil = expiry.plus(MAX_SKEW);
+        if (!now.isBefore(validUntil)) {
             throw Refusal.TOKEN_EXPIRED.because(
-                    "token: expired at " + expiry + ", now it is " + now + "; get a new one");
+                    "token: expired at " + expiry + " (current time: " + now + "); get a new token");
         }
-        return end;
+        return validUntil;
     }
 
     private static void refuseFuture(String name, @Nullable Instant time, Instant latest) {
         if (time != null && time.isAfter(latest)) {
-            throw malformed(name + " " + time + " lies in the future (expected: " + latest
-                    + " at the latest); check the clock of its issuer");
+            throw malformed(name + " " + time + " is in the future (expected: no later than " + latest
+                    + "); check the issuer's clock");
         }
     }
 
-    static RefusedException malformed(String what) {
-        return Refusal.TOKEN_MALFORMED.because("token: " + what);
+    static RefusedException malformed(String problem) {
+        return Refusal.TOKEN_MALFORMED.because("token: " + problem);
     }
 }

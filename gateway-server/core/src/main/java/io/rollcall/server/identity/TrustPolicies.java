@@ -14,128 +14,140 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trust policies in force. Each change gives a namespace a new generation. Connections and tokens that were
- * accepted under an earlier one are validated again, once.
+ * Holds the active trust policy of each namespace. Every change gives the policy a new generation, which is a version
+ * number. A connection or token that was accepted under an earlier generation is validated again under the new
+ * generation.
  *
- * <pre>
- *   alpha → generation 7   alpha's connections: checked under 7, 7, 5 (checked again at its next call or sweep)
- *   beta  → generation 2   beta's connections:  checked under 2, 2
- * </pre>
+ * <p>For example, if a namespace's policy is at generation 7, a connection that was validated under generation 5 is
+ * validated again at its next call or at the next periodic check, whichever comes first.
  *
- * Threads: any may read, at the cost of a look-up; changes are atomic for each namespace.
+ * <p>This class is thread-safe. A read costs one map lookup, and changes are atomic per namespace.
  */
 public final class TrustPolicies {
-    private final CertificateBlocks blocks;
-    private final Map<NamespaceName, TrustPolicy> inForce = new ConcurrentHashMap<>();
+    private final CertificateBlocklist blocklist;
+    private final Map<NamespaceName, TrustPolicy> active = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
     private volatile Runnable onChange = () -> {};
     private volatile Consumer<NamespaceName> onServed = namespace -> {};
     private volatile Consumer<NamespaceName> onDropped = namespace -> {};
 
-    /** Without blocked certificates. */
+    /** Creates an instance with an empty certificate blocklist. */
     public TrustPolicies() {
-        this(CertificateBlocks.NONE);
-    }
-
-    /** @param blocks whose owner calls {@link #renew} after each change */
-    public TrustPolicies(CertificateBlocks blocks) {
-        this.blocks = blocks;
+        this(CertificateBlocklist.NONE);
     }
 
     /**
-     * Sets the listeners for namespaces that are served or dropped, called on the thread that makes the change.
+     * @param blocklist the certificate blocklist. Code that changes the blocklist must call {@link #advanceGeneration}
+     *     afterwards, so that open connections are checked again.
+     */
+    public TrustPolicies(CertificateBlocklist blocklist) {
+        this.blocklist = blocklist;
+    }
+
+    /**
+     * Sets the callbacks for namespaces that are added or removed. The callbacks run on the thread that makes the
+     * change.
      *
-     * @param onServed called before the first member of a namespace is accepted, and again whenever its policy changes;
-     *     if it throws, no member is accepted
-     * @param onDropped called after the last member was dropped
+     * @param onServed called before a namespace's policy is first activated, and again before each replacement. If the
+     *     callback throws, the policy is not activated.
+     * @param onDropped called after a namespace's policy has been removed
      */
     public void onServed(Consumer<NamespaceName> onServed, Consumer<NamespaceName> onDropped) {
         this.onServed = onServed;
         this.onDropped = onDropped;
     }
 
-    /** @param listener called after each change, on the thread that made it; must return at once */
+    /**
+     * @param listener called after each change to a trust policy, on the thread that made the change. The listener must
+     *     not block.
+     */
     public void onChange(Runnable listener) {
         onChange = listener;
     }
 
     @Nullable
     TrustPolicy find(NamespaceName namespace) {
-        return inForce.get(namespace);
+        return active.get(namespace);
     }
 
-    /** Replaces the previous policy atomically. */
+    /** Activates a policy, atomically replacing the namespace's previous policy. */
     void put(TrustPolicy loaded) {
         onServed.accept(loaded.namespace());
-        inForce.put(loaded.namespace(), loaded.at(generations.incrementAndGet()));
+        active.put(loaded.namespace(), loaded.withGeneration(generations.incrementAndGet()));
         onChange.run();
     }
 
     /**
-     * Starts a new generation, because the keys behind the token rules or the blocked certificates have changed. Does
-     * nothing for a namespace without members.
+     * Gives the namespace's policy a new generation, which causes the namespace's connections and tokens to be
+     * validated again. Call this method after the signing keys or the certificate blocklist have changed. This method
+     * has no effect if the namespace is not served.
      */
-    public void renew(NamespaceName namespace) {
-        inForce.computeIfPresent(namespace, (name, policy) -> policy.at(generations.incrementAndGet()));
+    public void advanceGeneration(NamespaceName namespace) {
+        active.computeIfPresent(namespace, (name, policy) -> policy.withGeneration(generations.incrementAndGet()));
         onChange.run();
     }
 
-    /** Whether an administrator has blocked this certificate of a member. */
+    /** Returns whether an administrator has blocked this certificate. */
     boolean isBlocked(Caller holder, X509Certificate certificate) {
-        return blocks.contains(holder, CallIdentity.serial(certificate));
+        return blocklist.contains(holder, CallIdentity.serial(certificate));
     }
 
-    /** Stops serving a namespace: it has no members any more. */
+    /** Stops serving a namespace, so that all of its callers are refused. */
     void remove(NamespaceName namespace) {
-        inForce.remove(namespace);
+        active.remove(namespace);
         onDropped.accept(namespace);
         onChange.run();
     }
 
-    /** Whether a namespace has members. */
+    /** Returns whether the namespace has an active trust policy. */
     public boolean serves(NamespaceName namespace) {
-        return inForce.containsKey(namespace);
+        return active.containsKey(namespace);
     }
 
-    /** The namespaces that have members, in order. */
+    /** Returns the namespaces that have an active trust policy, sorted by name. */
     public SortedSet<NamespaceName> served() {
-        return new TreeSet<>(inForce.keySet());
+        return new TreeSet<>(active.keySet());
     }
 
-    /** The CAs of a namespace's bundle in force that had expired by {@code now}, and when, as text; in order. */
-    List<String> endedAuthorities(NamespaceName namespace, Instant now) {
-        TrustPolicy policy = inForce.get(namespace);
-        return policy == null ? List.of() : policy.bundle().ended(now);
+    /** Describes each of the namespace's CAs that has expired by {@code now}. The descriptions are sorted. */
+    List<String> expiredAuthorities(NamespaceName namespace, Instant now) {
+        TrustPolicy policy = active.get(namespace);
+        return policy == null ? List.of() : policy.bundle().describeExpired(now);
     }
 
-    /** The CAs that vouch for a namespace's members; none if it has no members. In no order. */
-    public List<CertificateFacts> authorities(NamespaceName namespace) {
-        TrustPolicy policy = inForce.get(namespace);
+    /**
+     * Returns the namespace's trust anchors in no particular order, or an empty list if the namespace is not served.
+     */
+    public List<CertificateInfo> authorities(NamespaceName namespace) {
+        TrustPolicy policy = active.get(namespace);
         return policy == null
                 ? List.of()
                 : policy.bundle().authorities().stream()
-                        .map(CertificateFacts::of)
+                        .map(CertificateInfo::of)
                         .toList();
     }
 
-    /** How many keys verify a namespace's tokens; 0: none, or they are not known. */
-    public int usedKeys(NamespaceName namespace) {
+    /** Returns the number of usable signing keys of a namespace, or 0 if its keys are unavailable. */
+    public int usableKeyCount(NamespaceName namespace) {
         return keys(namespace).map(TokenKeys::count).orElse(0);
     }
 
-    /** How many keys of a namespace's key set are not used; 0: none, or they are not known. */
-    public int passedOverKeys(NamespaceName namespace) {
-        return keys(namespace).map(keys -> keys.passedOver().count()).orElse(0);
+    /** Returns the number of keys in a namespace's JWKS that the gateway ignores, or 0 if the JWKS is unavailable. */
+    public int ignoredKeyCount(NamespaceName namespace) {
+        return keys(namespace).map(keys -> keys.ignored().count()).orElse(0);
     }
 
     private Optional<TokenKeys> keys(NamespaceName namespace) {
-        return Optional.ofNullable(inForce.get(namespace))
-                .map(policy -> policy.tokens().keys().known());
+        return Optional.ofNullable(active.get(namespace))
+                .map(policy -> policy.tokens().keys().keysOrNull());
     }
 
-    /** When the next revocation list of a namespace was or is due; empty: no list in force says. */
-    Optional<Instant> revocationListDue(NamespaceName namespace) {
-        return Optional.ofNullable(inForce.get(namespace))
-                .flatMap(policy -> policy.withdrawn().nextDue());
+    /**
+     * Returns the earliest {@code nextUpdate} time of the namespace's active CRLs, or empty if no CRL specifies that
+     * time.
+     */
+    Optional<Instant> crlNextUpdate(NamespaceName namespace) {
+        return Optional.ofNullable(active.get(namespace))
+                .flatMap(policy -> policy.revocations().nextUpdate());
     }
 }

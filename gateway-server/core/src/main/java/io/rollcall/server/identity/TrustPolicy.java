@@ -11,32 +11,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who is a member of one namespace: its CAs, their revocation lists, and the rules and keys of tokens.
- * Immutable, so that no reader sees half of a change; any thread.
+ * The rules for authenticating the callers of one namespace: its trust anchors, CRLs and token verifier. The policy is
+ * immutable, so readers never see a partial update.
  *
- * @param isMeshByCertificate whether the mesh needs no tokens
- * @param generation changes whenever any part changes, including token keys behind an https address
+ * @param allowsDiscoveryWithoutToken whether xDS and http_sd accept a client certificate without a token
+ * @param generation a version number that changes whenever any part of the policy changes, including signing keys
+ *     fetched over HTTPS
  */
 record TrustPolicy(
         NamespaceName namespace,
         String trustDomain,
         TrustBundle bundle,
-        RevocationList withdrawn,
+        RevocationList revocations,
         TokenVerifier tokens,
-        boolean isMeshByCertificate,
+        boolean allowsDiscoveryWithoutToken,
         long generation) {
 
     /**
-     * Reads the bundle, without bringing it into force. CAs that are already in force are not rejected again: an expired
-     * CA must not prevent a withdrawal.
+     * Loads the trust bundle without activating it. CAs that are already active are accepted even if they have expired.
+     * Rejecting them would also block the other changes in the same reload, such as the revocation of a credential.
      *
-     * @param before the policy in force; null: none
-     * @throws IllegalArgumentException as {@link TrustBundle#load}
-     * @throws StartRefusedException as {@link TrustBundle#load}
+     * @param previous the active policy, or null if there is none
+     * @throws IllegalArgumentException if the bundle is invalid; see {@link TrustBundle#load}
+     * @throws StartRefusedException if the bundle contains a development CA outside development mode
      */
     static TrustBundle bundle(
-            IdentityConfig config, NamespaceConfig namespace, @Nullable TrustPolicy before, Instant now) {
-        Set<X509Certificate> authorities = before == null ? Set.of() : before.bundle.authorities();
+            IdentityConfig config, NamespaceConfig namespace, @Nullable TrustPolicy previous, Instant now) {
+        Set<X509Certificate> authorities = previous == null ? Set.of() : previous.bundle.authorities();
         return TrustBundle.load(
                 "trust bundle of " + namespace.name(),
                 namespace.trustBundle(),
@@ -46,23 +47,25 @@ record TrustPolicy(
     }
 
     /**
-     * Reads the other files, without bringing them into force. Lists that are already in force are not rejected again:
-     * an expired one, or one of a CA that was just removed, must not prevent a withdrawal.
+     * Loads the CRLs and builds a policy without activating it. CRLs that are already active are tolerated even if they
+     * are outdated or their CA was just removed. Rejecting them would also block the other changes in the same reload,
+     * such as the revocation of a credential.
      *
-     * @param before the policy in force; null: none
-     * @throws IllegalArgumentException if any of them cannot be used; the message names it and what to do
+     * @param previous the active policy, or null if there is none
+     * @throws IllegalArgumentException if a file is invalid. The message names the file and suggests a fix.
      */
     static TrustPolicy load(
             IdentityConfig config,
             NamespaceConfig namespace,
             TrustBundle bundle,
             KeySource keys,
-            @Nullable TrustPolicy before,
+            @Nullable TrustPolicy previous,
             Instant now) {
-        Set<X509CRL> lists = before == null ? Set.of() : before.withdrawn.lists();
-        RevocationList withdrawn = namespace
+        Set<X509CRL> activeCrls = previous == null ? Set.of() : previous.revocations.crls();
+        RevocationList revocations = namespace
                 .crl()
-                .map(file -> RevocationList.load("revocation list of " + namespace.name(), file, bundle, lists, now))
+                .map(file ->
+                        RevocationList.load("revocation list of " + namespace.name(), file, bundle, activeCrls, now))
                 .orElse(RevocationList.NONE);
         TokenVerifier tokens = new TokenVerifier(
                 namespace, config.get(Setting.AUDIENCE), config.get(Setting.MAX_TOKEN_LIFETIME), keys);
@@ -70,28 +73,33 @@ record TrustPolicy(
                 namespace.name(),
                 config.get(Setting.TRUST_DOMAIN),
                 bundle,
-                withdrawn,
+                revocations,
                 tokens,
-                namespace.isMeshByCertificate(),
+                namespace.allowsCertificateOnlyDiscovery(),
                 0);
     }
 
-    TrustPolicy at(long generation) {
-        return new TrustPolicy(namespace, trustDomain, bundle, withdrawn, tokens, isMeshByCertificate, generation);
-    }
-
-    /** Returns whether calls that require this must bring a token. */
-    boolean needsToken(RequiredCredentials required) {
-        return required == RequiredCredentials.CERTIFICATE_AND_TOKEN
-                || (required == RequiredCredentials.OF_MESH && !isMeshByCertificate);
+    TrustPolicy withGeneration(long generation) {
+        return new TrustPolicy(
+                namespace, trustDomain, bundle, revocations, tokens, allowsDiscoveryWithoutToken, generation);
     }
 
     /**
-     * Returns if a client's certificate is a member's, and until when; see {@link Vouching#until}.
+     * Returns whether a call in this namespace must present a token.
      *
-     * @throws CertificateRefusedException otherwise
+     * @param required the credentials that the called method requires
      */
-    long vouch(X509Certificate[] sent, Instant now) throws CertificateRefusedException {
-        return Vouching.until(bundle, withdrawn, sent, now);
+    boolean needsToken(RequiredCredentials required) {
+        return required == RequiredCredentials.CERTIFICATE_AND_TOKEN
+                || (required == RequiredCredentials.DISCOVERY && !allowsDiscoveryWithoutToken);
+    }
+
+    /**
+     * Validates a client's certificate chain and returns its expiry time; see {@link ChainValidator#validate}.
+     *
+     * @throws CertificateRefusedException if the chain is invalid or revoked
+     */
+    long validateChain(X509Certificate[] sent, Instant now) throws CertificateRefusedException {
+        return ChainValidator.validate(bundle, revocations, sent, now);
     }
 }

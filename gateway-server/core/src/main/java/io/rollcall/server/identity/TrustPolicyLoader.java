@@ -1,6 +1,6 @@
 package io.rollcall.server.identity;
 
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.IdentityConfig;
@@ -18,11 +18,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings trust policies into force: loads a namespace's files, and replaces its policy only if all of them are valid.
- * Used by one thread at a time: the one that starts the gateway, then the reloader's.
+ * Loads and activates trust policies. A namespace's policy is replaced only if all of its files are valid. This class
+ * is not thread-safe. It is used first by the startup thread and then by the reloader thread.
  */
 public final class TrustPolicyLoader {
-    private static final Duration FETCH_TIME = Duration.ofSeconds(5);
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
 
     private final TrustPolicies policies;
     private final Clock clock;
@@ -30,16 +30,19 @@ public final class TrustPolicyLoader {
     private final IdentityListener listener;
     private final ScheduledExecutorService scheduler;
     private final Executor fetchers;
-    private final KeySetReport report;
-    private final Map<NamespaceName, HttpsKeys> fetched = new HashMap<>();
-    /** Keys from new addresses, which take over once they have been fetched. */
-    private final Map<NamespaceName, HttpsKeys> candidates = new HashMap<>();
+    private final KeySetReporter reporter;
+    private final Map<NamespaceName, RemoteJwks> activeSources = new HashMap<>();
+    /**
+     * The JWKS fetchers that are not in use yet. A new fetcher is created when a namespace's JWKS URL or fetch settings
+     * change. The new fetcher must fetch keys successfully before it replaces the namespace's active fetcher.
+     */
+    private final Map<NamespaceName, RemoteJwks> candidates = new HashMap<>();
 
     /**
-     * @param clock for the dates of certificates and revocation lists
-     * @param listener notified of keys that were fetched
-     * @param scheduler triggers fetches from https addresses; never waits; its owner shuts it down
-     * @param fetchers fetch the keys, each address in a thread of its own
+     * @param clock the clock against which the dates of certificates and CRLs are checked
+     * @param listener notified when keys are fetched or ignored
+     * @param scheduler triggers JWKS fetches and their timeouts. The caller must shut down the scheduler.
+     * @param fetchers runs the fetches, with a separate thread for each URL
      */
     public TrustPolicyLoader(
             TrustPolicies policies,
@@ -54,74 +57,76 @@ public final class TrustPolicyLoader {
         this.listener = listener;
         this.scheduler = scheduler;
         this.fetchers = fetchers;
-        this.report = new KeySetReport(alarms, listener);
+        this.reporter = new KeySetReporter(alarms, listener);
     }
 
     /**
-     * Applies a namespace's current configuration and files, all or nothing. A namespace without a policy in force does
-     * not wait for keys behind an https address: its tokens are refused as KEYS_UNAVAILABLE until they are fetched.
+     * Applies a namespace's current configuration and files atomically. If the namespace has no active policy yet, the
+     * policy is activated without waiting for a remote JWKS, and tokens are refused with KEYS_UNAVAILABLE until the
+     * keys have been fetched.
      *
-     * @return false: not yet applied, since its keys are being fetched for the first time from this address; call again
-     *     soon
-     * @throws IllegalArgumentException if any of it cannot be used; the message names the file and what to do
-     * @throws StartRefusedException if the bundle holds a development CA, and development CAs are not accepted
+     * @return true if the policy was applied, or false if the first fetch from a new JWKS URL is still in progress and
+     *     the caller should retry soon
+     * @throws IllegalArgumentException if a file or setting is invalid. The message names the file and suggests a fix.
+     * @throws StartRefusedException if the bundle contains a development CA outside development mode
      */
-    public boolean take(IdentityConfig config, NamespaceConfig namespace) {
-        TrustPolicy before = policies.find(namespace.name());
+    public boolean apply(IdentityConfig config, NamespaceConfig namespace) {
+        TrustPolicy previous = policies.find(namespace.name());
         Instant now = clock.instant();
-        // Before the keys: a development CA refuses the start, whatever else is wrong.
-        TrustBundle bundle = TrustPolicy.bundle(config, namespace, before, now);
+        // Load the trust bundle before the signing keys. A development CA in the bundle must abort startup. If the keys
+        // were loaded first and were invalid, the bundle would not be checked for such a CA.
+        TrustBundle bundle = TrustPolicy.bundle(config, namespace, previous, now);
         KeySource keys = keys(config, namespace);
         if (keys == null) {
             return false;
         }
-        TrustPolicy loaded = TrustPolicy.load(config, namespace, bundle, keys, before, now);
-        adopt(namespace.name(), keys);
+        TrustPolicy loaded = TrustPolicy.load(config, namespace, bundle, keys, previous, now);
+        activate(namespace.name(), keys);
         policies.put(loaded);
-        tellOfKeys(namespace.name(), keys);
+        reportKeys(namespace.name(), keys);
         return true;
     }
 
     /** Stops serving a namespace. */
     public void drop(NamespaceName namespace) {
         stop(candidates.remove(namespace));
-        stop(fetched.remove(namespace));
-        alarms.clear(Subject.of(Matter.TOKEN_KEYS, namespace));
-        report.forget(namespace);
+        stop(activeSources.remove(namespace));
+        alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
+        reporter.forget(namespace);
         policies.remove(namespace);
     }
 
-    private void tellOfKeys(NamespaceName namespace, KeySource source) {
-        TokenKeys keys = source.known();
+    private void reportKeys(NamespaceName namespace, KeySource source) {
+        TokenKeys keys = source.keysOrNull();
         if (keys != null) {
-            report.tell(namespace, keys);
+            reporter.report(namespace, keys);
         }
     }
 
-    /** Triggers a fetch of all keys behind https addresses; does not wait. */
+    /** Triggers a fetch of every remote JWKS without blocking. */
     public void fetchKeys() {
-        fetched.values().forEach(HttpsKeys::fetchSoon);
-        candidates.values().forEach(HttpsKeys::fetchSoon);
+        activeSources.values().forEach(RemoteJwks::fetchSoon);
+        candidates.values().forEach(RemoteJwks::fetchSoon);
     }
 
     private @Nullable KeySource keys(IdentityConfig config, NamespaceConfig namespace) {
-        if (!isFetched(namespace)) {
+        if (!hasRemoteJwks(namespace)) {
             KeySetReader reader = new KeySetReader(namespace.jwks().rsaAlgorithm());
             KeySource.Keys keys =
                     KeySource.Keys.ofFile(reader.load(namespace.jwks().address()));
             return () -> keys;
         }
         ServerTrust trust = trust(namespace);
-        HttpsKeys.Place place = place(namespace, trust);
-        HttpsKeys present = fetched.get(namespace.name());
-        if (present != null && present.isAt(place, refreshPolicy(config))) {
-            return present;
+        RemoteJwks.Endpoint endpoint = endpoint(namespace, trust);
+        RemoteJwks current = activeSources.get(namespace.name());
+        if (current != null && current.matches(endpoint, refreshPolicy(config))) {
+            return current;
         }
         if (policies.find(namespace.name()) == null) {
             return source(config, namespace, trust);
         }
-        HttpsKeys candidate = candidates.get(namespace.name());
-        if (candidate == null || !candidate.isAt(place, refreshPolicy(config))) {
+        RemoteJwks candidate = candidates.get(namespace.name());
+        if (candidate == null || !candidate.matches(endpoint, refreshPolicy(config))) {
             stop(candidate);
             candidate = source(config, namespace, trust).start();
             candidates.put(namespace.name(), candidate);
@@ -129,35 +134,42 @@ public final class TrustPolicyLoader {
         if (candidate.isReady()) {
             return candidate;
         }
-        String trouble = candidate.trouble();
-        if (trouble != null) {
-            throw new IllegalArgumentException(trouble + "; check the address and its certificate");
+        String error = candidate.lastError();
+        if (error != null) {
+            throw new IllegalArgumentException(error + "; check the URL and the server's certificate");
         }
         return null;
     }
 
-    /** Brings a source of keys into force, and stops those it replaces. */
-    private void adopt(NamespaceName namespace, KeySource keys) {
-        HttpsKeys candidate = candidates.remove(namespace);
+    /**
+     * Makes {@code keys} the namespace's source of signing keys, and stops fetching from any other JWKS source of that
+     * namespace.
+     */
+    private void activate(NamespaceName namespace, KeySource keys) {
+        RemoteJwks candidate = candidates.remove(namespace);
         if (candidate != keys) {
             stop(candidate);
         }
-        HttpsKeys before = fetched.get(namespace);
-        if (before != keys) {
-            stop(before);
-            fetched.remove(namespace);
-            alarms.clear(Subject.of(Matter.TOKEN_KEYS, namespace));
+        RemoteJwks previous = activeSources.get(namespace);
+        if (previous != keys) {
+            stop(previous);
+            activeSources.remove(namespace);
+            alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
         }
-        if (keys instanceof HttpsKeys now) {
-            now.beInForce(); // first, so that the first fetch is reported
-            fetched.put(namespace, now.start());
+        if (keys instanceof RemoteJwks remote) {
+            remote.activate(); // Activate before starting, so that the listener receives the first fetch result.
+            activeSources.put(namespace, remote.start());
         }
     }
 
-    private HttpsKeys source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
-        HttpsKeys.Means means = new HttpsKeys.Means(
-                new KeyDownload(FETCH_TIME, scheduler, trust), scheduler, fetchers, System::nanoTime);
-        return new HttpsKeys(place(namespace, trust), refreshPolicy(config), means, new News(namespace.name(), config));
+    private RemoteJwks source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
+        RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
+                new JwksDownloader(FETCH_TIMEOUT, scheduler, trust), scheduler, fetchers, System::nanoTime);
+        return new RemoteJwks(
+                endpoint(namespace, trust),
+                refreshPolicy(config),
+                dependencies,
+                new FetchListener(namespace.name(), config));
     }
 
     private static ServerTrust trust(NamespaceConfig namespace) {
@@ -165,61 +177,62 @@ public final class TrustPolicyLoader {
                 .jwks()
                 .authorities()
                 .map(file -> PemFile.serverTrust("jwks-ca of " + namespace.name(), file))
-                .orElse(ServerTrust.OF_THE_JVM);
+                .orElse(ServerTrust.JVM_DEFAULT);
     }
 
-    private static HttpsKeys.Place place(NamespaceConfig namespace, ServerTrust trust) {
-        return new HttpsKeys.Place(
+    private static RemoteJwks.Endpoint endpoint(NamespaceConfig namespace, ServerTrust trust) {
+        return new RemoteJwks.Endpoint(
                 namespace.jwks().address(),
                 trust.authorities(),
                 namespace.jwks().rsaAlgorithm());
     }
 
-    private static HttpsKeys.RefreshPolicy refreshPolicy(IdentityConfig config) {
-        return new HttpsKeys.RefreshPolicy(config.get(Setting.JWKS_REFRESH), config.get(Setting.JWKS_OUTAGE_TOLERANCE));
+    private static RemoteJwks.RefreshPolicy refreshPolicy(IdentityConfig config) {
+        return new RemoteJwks.RefreshPolicy(
+                config.get(Setting.JWKS_REFRESH), config.get(Setting.JWKS_OUTAGE_TOLERANCE));
     }
 
-    private static boolean isFetched(NamespaceConfig namespace) {
+    private static boolean hasRemoteJwks(NamespaceConfig namespace) {
         return namespace.jwks().isFetched();
     }
 
-    private static void stop(@Nullable HttpsKeys source) {
+    private static void stop(@Nullable RemoteJwks source) {
         if (source != null) {
             source.stop();
         }
     }
 
-    /** Handles the results of fetches of the keys in force. */
-    private final class News implements HttpsKeys.News {
+    /** Handles the fetch results of a namespace's active key source. */
+    private final class FetchListener implements RemoteJwks.Listener {
         private final NamespaceName namespace;
         private final IdentityConfig config;
 
-        News(NamespaceName namespace, IdentityConfig config) {
+        FetchListener(NamespaceName namespace, IdentityConfig config) {
             this.namespace = namespace;
             this.config = config;
         }
 
         @Override
         public void changed(TokenKeys keys) {
-            policies.renew(namespace);
+            policies.advanceGeneration(namespace);
             listener.keysFetched(namespace);
-            report.tell(namespace, keys);
+            reporter.report(namespace, keys);
         }
 
         @Override
-        public void arrived() {
-            alarms.clear(Subject.of(Matter.TOKEN_KEYS, namespace));
+        public void fetched() {
+            alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
         }
 
         @Override
-        public void failed(String why) {
+        public void failed(String message) {
             alarms.raise(
-                    Subject.of(Matter.TOKEN_KEYS, namespace),
-                    "its token keys cannot be fetched",
-                    "the last good ones stay in force for "
+                    Subject.of(AlarmType.TOKEN_KEYS, namespace),
+                    "the signing keys cannot be fetched",
+                    "the last valid keys stay active for "
                             + config.get(Setting.JWKS_OUTAGE_TOLERANCE).toSeconds()
-                            + " s from when they were fetched; then, or where there were none, its tokens are refused",
-                    why + "; check the address and its certificate");
+                            + " s after the last successful fetch; if no keys are active, all tokens are refused",
+                    message + "; check the URL and the server's certificate");
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.identity;
 
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.GatewayConfig;
@@ -12,8 +12,8 @@ import io.rollcall.server.reload.FileWatch;
 import io.rollcall.server.reload.ReloadReports;
 import io.rollcall.server.reload.Reloadable;
 import io.rollcall.server.reload.WatchedFiles;
+import io.rollcall.server.reload.WatchedFiles.AlarmText;
 import io.rollcall.server.reload.WatchedFiles.Outcome;
-import io.rollcall.server.reload.WatchedFiles.Words;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -24,31 +24,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads each namespace's files, at the start and when they change. A namespace whose files are bad keeps its policy in
- * force, or is not served if it had none; other namespaces are not affected.
+ * Loads each namespace's trust bundle, CRL and JWKS at startup and whenever these files change. If a file is invalid,
+ * the namespace keeps its previous trust policy. If there is no previous policy, the namespace is not served. Other
+ * namespaces are not affected.
  *
- * <pre>
- *   alpha's bundle, CRL, keys: damaged ──► an alarm; tried again every second until they are good
- *   beta's bundle, CRL, keys: good ──────► beta is served
- * </pre>
+ * <p>For example, if only namespace alpha has an invalid file, the gateway raises an alarm for alpha and tries to load
+ * alpha's files again every second. Meanwhile, namespace beta is served normally.
  *
- * Used by one thread at a time: the one that starts the gateway, then the reloader's.
+ * <p>This class is not thread-safe. It is used first by the startup thread and then by the reloader thread.
  */
 public final class TrustPolicyReload implements Reloadable {
     private static final Logger log = LoggerFactory.getLogger(TrustPolicyReload.class);
-    private static final Words NOT_RENEWED = new Words(
-            "its new trust bundle, revocation list, token keys or settings cannot be used",
-            "the previous ones all stay in force");
-    private static final Words NOT_SERVED = new Words(
-            "its trust bundle, revocation list, token keys or settings cannot be used",
-            "it is not served: its callers are refused, its nodes stay on record; it is tried again every second");
+    private static final AlarmText NOT_RELOADED = new AlarmText(
+            "the new trust bundle, CRL, signing keys or settings cannot be used",
+            "the previous trust policy stays active");
+    private static final AlarmText NOT_SERVED = new AlarmText(
+            "the trust bundle, CRL, signing keys or settings cannot be used",
+            "the namespace is not served: its callers are refused, but its nodes stay registered;"
+                    + " loading is retried every second");
 
     private final TrustPolicyLoader loader;
     private final TrustPolicies policies;
     private final ReloadReports reports;
     private final Clock clock;
     private final Map<NamespaceName, WatchedFiles> namespaces = new TreeMap<>();
-    private IdentityConfig wanted;
+    private IdentityConfig appliedConfig;
 
     private TrustPolicyReload(
             IdentityConfig config,
@@ -56,7 +56,7 @@ public final class TrustPolicyReload implements Reloadable {
             TrustPolicies policies,
             ReloadReports reports,
             Clock clock) {
-        this.wanted = config;
+        this.appliedConfig = config;
         this.loader = loader;
         this.policies = policies;
         this.reports = reports;
@@ -66,9 +66,9 @@ public final class TrustPolicyReload implements Reloadable {
     /**
      * Loads all namespaces of the configuration for the first time.
      *
-     * @param policies the policies that {@code loader} fills
-     * @param clock for the dates of the policies in force
-     * @throws StartRefusedException if a bundle holds a development CA, and development CAs are not accepted
+     * @param policies the policies that {@code loader} updates
+     * @param clock used to detect expired CAs and outdated CRLs
+     * @throws StartRefusedException if a bundle contains a development CA outside development mode
      */
     public static TrustPolicyReload begin(
             IdentityConfig config,
@@ -78,30 +78,30 @@ public final class TrustPolicyReload implements Reloadable {
             Clock clock) {
         TrustPolicyReload reload = new TrustPolicyReload(config, loader, policies, reports, clock);
         for (NamespaceConfig namespace : config.namespaces()) {
-            reload.watch(config, namespace).takeFirst();
+            reload.watch(config, namespace).loadInitially();
         }
-        reload.checkDates();
+        reload.checkExpiry();
         return reload;
     }
 
     private WatchedFiles watch(IdentityConfig config, NamespaceConfig namespace) {
         NamespaceName name = namespace.name();
         WatchedFiles files = new WatchedFiles(
-                FileWatch.untaken(namespace.files()),
+                FileWatch.notLoaded(namespace.files()),
                 reports,
-                Subject.of(Matter.TRUST_POLICY, name),
-                () -> policies.serves(name) ? NOT_RENEWED : NOT_SERVED,
-                () -> take(config, namespace));
+                Subject.of(AlarmType.TRUST_POLICY, name),
+                () -> policies.serves(name) ? NOT_RELOADED : NOT_SERVED,
+                () -> load(config, namespace));
         namespaces.put(name, files);
         return files;
     }
 
-    private Outcome take(IdentityConfig config, NamespaceConfig namespace) {
-        if (!loader.take(config, namespace)) {
-            return Outcome.NOT_YET;
+    private Outcome load(IdentityConfig config, NamespaceConfig namespace) {
+        if (!loader.apply(config, namespace)) {
+            return Outcome.RETRY;
         }
-        log.info("{}: the current trust bundle, revocation list and token keys are in force", namespace.name());
-        return Outcome.TAKEN;
+        log.info("{}: loaded the trust bundle, CRL and signing keys", namespace.name());
+        return Outcome.APPLIED;
     }
 
     @Override
@@ -117,28 +117,30 @@ public final class TrustPolicyReload implements Reloadable {
     @Override
     public void configure(GatewayConfig config) {
         IdentityConfig changed = config.identity();
-        Map<NamespaceName, NamespaceConfig> known = byName(wanted);
-        Map<NamespaceName, NamespaceConfig> now = byName(changed);
+        Map<NamespaceName, NamespaceConfig> previous = byName(appliedConfig);
+        Map<NamespaceName, NamespaceConfig> current = byName(changed);
         List.copyOf(namespaces.keySet()).stream()
-                .filter(name -> !now.containsKey(name))
+                .filter(name -> !current.containsKey(name))
                 .forEach(this::drop);
-        boolean isSameForAll = wanted.isSameForAll(changed);
-        now.forEach((name, namespace) -> {
-            if (!isSameForAll || !namespace.equals(known.get(name))) {
+        boolean sharedSettingsUnchanged = appliedConfig.hasSameTrustSettings(changed);
+        current.forEach((name, namespace) -> {
+            if (!sharedSettingsUnchanged || !namespace.equals(previous.get(name))) {
                 var unused = watch(changed, namespace);
             }
         });
-        wanted = changed; // last: if anything fails, all of it is repeated
+        // Record the configuration as applied only now, so that if a step above throws, the next call repeats all of
+        // the steps.
+        appliedConfig = changed;
     }
 
     private void drop(NamespaceName name) {
         WatchedFiles files = namespaces.remove(name);
         if (files != null) {
-            files.forget();
+            files.clearAlarm();
         }
         loader.drop(name);
-        reports.alarms().clear(Subject.of(Matter.REVOCATION_LIST, name));
-        reports.alarms().clear(Subject.of(Matter.CA_ENDED, name));
+        reports.alarms().clear(Subject.of(AlarmType.REVOCATION_LIST, name));
+        reports.alarms().clear(Subject.of(AlarmType.CA_EXPIRED, name));
         log.info("{} is no longer served", name);
     }
 
@@ -149,7 +151,7 @@ public final class TrustPolicyReload implements Reloadable {
     }
 
     @Override
-    public void checkDates() {
+    public void checkExpiry() {
         Instant now = clock.instant();
         for (NamespaceName name : namespaces.keySet()) {
             checkRevocationList(name, now);
@@ -160,34 +162,34 @@ public final class TrustPolicyReload implements Reloadable {
 
     private void checkRevocationList(NamespaceName name, Instant now) {
         Alarms alarms = reports.alarms();
-        Subject subject = Subject.of(Matter.REVOCATION_LIST, name);
-        Optional<Instant> due = policies.revocationListDue(name).filter(now::isAfter);
+        Subject subject = Subject.of(AlarmType.REVOCATION_LIST, name);
+        Optional<Instant> due = policies.crlNextUpdate(name).filter(now::isAfter);
         due.ifPresentOrElse(
                 since -> alarms.raise(
                         subject,
-                        "its revocation list is out of date since " + since,
-                        "it stays in force; what its CA has withdrawn since is not known here",
-                        "write the CA's present list to its file"),
+                        "the CRL has been out of date since " + since,
+                        "the CRL stays active, but more recent revocations are not enforced",
+                        "replace the file with the CA's current CRL"),
                 () -> alarms.clear(subject));
     }
 
     private void checkAuthorities(NamespaceName name, Instant now) {
-        Subject subject = Subject.of(Matter.CA_ENDED, name);
-        List<String> ended = policies.endedAuthorities(name, now);
-        if (ended.isEmpty()) {
+        Subject subject = Subject.of(AlarmType.CA_EXPIRED, name);
+        List<String> expired = policies.expiredAuthorities(name, now);
+        if (expired.isEmpty()) {
             reports.alarms().clear(subject);
         } else {
             reports.alarms()
                     .raise(
                             subject,
-                            "CAs of its trust bundle have ended: " + String.join(", ", ended),
-                            "certificates that only these vouch for are refused; its other CAs are not affected",
-                            "write their renewed certificates to the bundle, or take them out");
+                            "CAs in the trust bundle have expired: " + String.join(", ", expired),
+                            "certificates that chain only to these CAs are refused; other CAs are not affected",
+                            "renew the expired CA certificates, or remove them from the bundle");
         }
     }
 
     private void checkAnyIsServed() {
-        Subject subject = Subject.of(Matter.NOTHING_SERVED);
+        Subject subject = Subject.of(AlarmType.NO_NAMESPACE_SERVED);
         if (policies.served().isEmpty()) {
             reports.alarms()
                     .raise(
@@ -195,8 +197,9 @@ public final class TrustPolicyReload implements Reloadable {
                             "no namespace is served",
                             "all nodes are refused",
                             namespaces.isEmpty()
-                                    ? "none is configured; add one to the configuration file"
-                                    : "fix what the alarms of " + namespaces.keySet() + " say");
+                                    ? "no namespace is configured; add one to the configuration file"
+                                    : "fix the problems that the other alarms report for these namespaces: "
+                                            + namespaces.keySet());
         } else {
             reports.alarms().clear(subject);
         }

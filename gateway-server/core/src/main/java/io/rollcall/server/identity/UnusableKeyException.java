@@ -2,19 +2,22 @@ package io.rollcall.server.identity;
 
 import io.rollcall.server.identity.IgnoredKeys.Cause;
 
-/** A key of a set cannot be used. Has no stack trace: the reader continues with the set's other keys. */
+/**
+ * Thrown when a JWK cannot be used to verify tokens. The exception has no stack trace, because {@link KeySetReader}
+ * only records the message and continues with the next key.
+ */
 final class UnusableKeyException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final Cause why;
+    private final Cause category;
 
-    /** @param message what was found and what was expected; quotes no key material */
-    UnusableKeyException(Cause why, String message) {
+    /** @param message an explanation that contains no key material */
+    UnusableKeyException(Cause category, String message) {
         super(message, null, false, false);
-        this.why = why;
+        this.category = category;
     }
 
-    Cause why() {
-        return why;
+    Cause category() {
+        return category;
     }
 }

@@ -1,15 +1,16 @@
 package io.rollcall.server.identity;
 
 /**
- * An {@code authorization} header that was verified for one certificate.
+ * A token that has been verified for a specific client certificate, together with the {@code authorization} header that
+ * carried it.
  *
- * @param id its {@code jti}, or a hash of one that has none
- * @param generation generation of the trust policy that it was verified under
- * @param validUntilMillis wall clock, milliseconds since the epoch: {@code exp} plus the allowed skew, or when the keys
- *     have to be fetched again
+ * @param id the token's {@code jti} claim, or a hash of the token if it has no such claim
+ * @param generation the generation (version number) of the trust policy under which the token was verified
+ * @param validUntilMillis {@code exp} plus the allowed clock skew, or the expiry of the cached keys if that is earlier,
+ *     in milliseconds since the epoch
  */
 record VerifiedToken(String header, String id, long generation, long validUntilMillis) {
-    boolean covers(String header, long generation, long nowMillis) {
+    boolean isValidFor(String header, long generation, long nowMillis) {
         return nowMillis < validUntilMillis && this.generation == generation && this.header.equals(header);
     }
 }

@@ -1,4 +1,7 @@
-/** Authentication: the certificate of the connection, the token of the call, and the caller on which both agree. */
+/**
+ * Authentication: validates the connection's client certificate and the call's token. The certificate and the token
+ * must identify the same caller.
+ */
 @NullMarked
 package io.rollcall.server.identity;
 

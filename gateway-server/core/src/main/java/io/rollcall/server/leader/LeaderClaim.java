@@ -5,12 +5,13 @@ import io.rollcall.server.namespace.Session;
 import java.time.Instant;
 
 /**
- * A member's report of the current leader. Both sessions are live when the claim is judged.
+ * A node's report of which node is the current leader, also called a claim. The report is evaluated only if
+ * both the reporting node and the reported leader have live sessions.
  *
- * @param reporter the member that reports
+ * @param reporter the node that sent the report
  * @param leader the reported leader
- * @param term the Raft term of the election, 1 or more; 0: not given, as by older clients
- * @param at when it was reported
+ * @param term the Raft term of the election, 1 or more, or 0 if the report has no term (legacy clients send none)
+ * @param at the time of the report
  */
 public record LeaderClaim(NodeId reporter, Session leader, long term, Instant at) {
 
@@ -20,7 +21,7 @@ public record LeaderClaim(NodeId reporter, Session leader, long term, Instant at
         }
     }
 
-    boolean isBySelf() {
+    boolean isSelfReported() {
         return reporter.equals(leader.node());
     }
 }

@@ -4,10 +4,11 @@ import io.rollcall.server.namespace.NodeId;
 import java.time.Instant;
 
 /**
- * Two nodes were reported as leader of one term (L2). The first stays leader; operators are alerted.
+ * Records that two nodes were reported as leader for the same term (L2). The first node remains the leader, and
+ * operators are alerted.
  *
- * @param claimant the node that was refused
- * @param reporter the node that reported the claimant
- * @param since when this first happened in this term
+ * @param claimant the second node that was reported as leader. The report that named this node was refused
+ * @param reporter the node that reported the claimant as leader
+ * @param since the time at which the claimant was first reported in this term
  */
 public record LeaderConflict(long term, NodeId claimant, NodeId reporter, Instant since) {}

@@ -7,20 +7,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader of a namespace and the newest reported term. An immutable value; {@link #judge} holds the rules.
+ * The current leader of a namespace and the highest Raft term reported so far. Immutable. {@link #evaluate} decides
+ * whether to accept a leader report. Each row of this example shows an event and the state after it. The last column is
+ * the node that won the current term, which is remembered even after that node stops being the leader.
  *
  * <pre>
- *            report 3@7      3's lease ends      report 3@7 by 5      report 4@7       report 4@8
- *  term 0 ───────────▶ term 7 ───────────▶ term 7 ───────────▶ refused ─────▶ refused ─────▶ term 8
- *  leader –            leader 3            leader –            leader –       + conflict     leader 4
- *                      elected 3           elected 3           elected 3      elected 3      elected 4
+ *   event                              result                       term   leader   elected
+ *   (initial state)                                                 0      none     none
+ *   node 3 reports itself for term 7   accepted                     7      node 3   node 3
+ *   node 3 starts a new session        leader cleared               7      none     node 3
+ *   node 5 reports node 3 for term 7   refused                      7      none     node 3
+ *   node 4 reports itself for term 7   refused, conflict recorded   7      none     node 3
+ *   node 4 reports itself for term 8   accepted                     8      node 4   node 4
  * </pre>
  *
- * @param term the newest term reported in this epoch; 0: none. Never goes back (L1)
- * @param elected the node reported for {@code term}; kept when its lease ends, so that no second leader of the same
- *     term is ever reported (L2)
- * @param leader the current leader; none when its lease has ended (L3)
- * @param since when {@code leader} was first reported, or its lease ended
+ * @param term the highest term reported in this epoch, or 0 if none was reported. It never decreases (L1)
+ * @param elected the node that was reported as leader for {@code term}. This value is kept after the node's session
+ *     ends, so that a different node is never accepted as leader for the same term (L2)
+ * @param leader the current leader, or null if there is none, for example because the leader's session has ended (L3)
+ * @param since the time at which {@code leader} was first reported. If there is no leader, the time at which the period
+ *     without a leader began
  */
 public record LeaderRegister(
         long term,
@@ -29,7 +35,7 @@ public record LeaderRegister(
         Instant since,
         @Nullable LeaderConflict conflict) {
 
-    /** Returns a register without any report. */
+    /** Returns the initial leader state, in which no leader has been reported yet. */
     public static LeaderRegister empty(Instant since) {
         return new LeaderRegister(0, null, null, since, null);
     }
@@ -38,35 +44,43 @@ public record LeaderRegister(
         return Optional.ofNullable(leader);
     }
 
-    /** Makes the founder the leader until the first report (B6). */
-    public LeaderRegister founded(Session founder, Instant at) {
-        return new LeaderRegister(term, elected, founder, at, null);
+    /**
+     * Returns a copy in which the leader is the bootstrap node (the node that creates the cluster). That node is
+     * treated as the leader until the first leader report arrives (B6).
+     */
+    public LeaderRegister withBootstrapNode(Session bootstrapNode, Instant at) {
+        return new LeaderRegister(term, elected, bootstrapNode, at, null);
     }
 
-    /** Clears the leader because its lease ended (L3). */
+    /** Returns a copy without a leader, for use when the leader's session has ended (L3). */
     public LeaderRegister vacated(Instant at) {
         return new LeaderRegister(term, elected, null, at, conflict);
     }
 
-    public LeaderVerdict judge(LeaderClaim claim) {
+    public LeaderVerdict evaluate(LeaderClaim claim) {
         if (claim.term() == 0) {
-            return term == 0 ? accept(claim) : refuse("none", "> " + term, null); // L4
+            // Accept a report without a term only if no node has reported a term yet (L4).
+            return term == 0 ? accept(claim) : refuse("none", "> " + term, null);
         }
         if (claim.term() > term) {
             return accept(claim);
         }
         if (claim.term() < term) {
-            return refuse(claim.term(), "> " + term, null); // L1
+            return refuse(claim.term(), "> " + term, null); // The term must never decrease (L1).
         }
         if (!claim.leader().node().equals(elected)) {
-            return refuse(claim.term(), "> " + term, conflictWith(claim)); // L2
+            return refuse(claim.term(), "> " + term, conflictWith(claim)); // A term has at most one leader (L2).
         }
-        if (claim.leader().equals(leader) || claim.isBySelf()) {
+        if (claim.leader().equals(leader) || claim.isSelfReported()) {
             return accept(claim);
         }
-        // It has registered again since: only the node itself knows whether it still leads or has restarted as a
-        // follower.
-        return refuse(claim.term(), "> " + term + ", or said by node " + elected + " itself", null);
+        // The node that was elected for this term has started a new session since it was reported as leader. It may
+        // have restarted as a follower, so it becomes the leader again only if it reports itself.
+        return refuse(
+                claim.term(),
+                "> " + term + ", or a report from node " + elected
+                        + " itself, because that node has started a new session",
+                null);
     }
 
     private LeaderVerdict accept(LeaderClaim claim) {
@@ -74,23 +88,28 @@ public record LeaderRegister(
             return new LeaderVerdict(true, this, "");
         }
         NodeId winner = claim.term() == 0 ? null : claim.leader().node();
-        LeaderConflict kept = claim.term() == term ? conflict : null;
-        return new LeaderVerdict(true, new LeaderRegister(claim.term(), winner, claim.leader(), claim.at(), kept), "");
+        LeaderConflict retainedConflict = claim.term() == term ? conflict : null;
+        return new LeaderVerdict(
+                true, new LeaderRegister(claim.term(), winner, claim.leader(), claim.at(), retainedConflict), "");
     }
 
-    private LeaderVerdict refuse(Object said, String expected, @Nullable LeaderConflict found) {
-        LeaderRegister after = found == null ? this : new LeaderRegister(term, elected, leader, since, found);
-        return new LeaderVerdict(false, after, "term: " + said + " (expected: " + expected + ledBy() + ")");
+    private LeaderVerdict refuse(Object reportedTerm, String expected, @Nullable LeaderConflict newConflict) {
+        LeaderRegister after =
+                newConflict == null ? this : new LeaderRegister(term, elected, leader, since, newConflict);
+        return new LeaderVerdict(
+                false, after, "term: " + reportedTerm + " (expected: " + expected + electedNodeSuffix() + ")");
     }
 
     private @Nullable LeaderConflict conflictWith(LeaderClaim claim) {
-        boolean known = conflict != null
+        boolean isAlreadyRecorded = conflict != null
                 && conflict.term() == term
                 && conflict.claimant().equals(claim.leader().node());
-        return known ? conflict : new LeaderConflict(term, claim.leader().node(), claim.reporter(), claim.at());
+        return isAlreadyRecorded
+                ? conflict
+                : new LeaderConflict(term, claim.leader().node(), claim.reporter(), claim.at());
     }
 
-    private String ledBy() {
-        return elected == null ? "" : ", led by node " + elected;
+    private String electedNodeSuffix() {
+        return elected == null ? "" : "; the current term was won by node " + elected;
     }
 }

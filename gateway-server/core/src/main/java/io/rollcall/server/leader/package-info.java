@@ -1,4 +1,4 @@
-/** Leadership: terms, claims and conflicts, as values and rules. */
+/** Leader tracking: the value types for terms, claims and conflicts, and the rules for accepting a leader report. */
 @NullMarked
 package io.rollcall.server.leader;
 

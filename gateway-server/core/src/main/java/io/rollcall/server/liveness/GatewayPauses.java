@@ -5,95 +5,103 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records when the gateway itself was paused: stopped, in a long garbage collection, or unable to write its store.
- * Nodes could not be heard or register again then, so that time counts against no lease (T4).
+ * Tracks the periods in which the gateway itself was paused, because its process was stopped, it was in a long garbage
+ * collection, or it could not write to its store. Nodes cannot renew their leases or register again during a pause, so
+ * that time does not count against any lease (T4).
  *
- * <p>The sweep ticks once a period. If a tick comes more than a period late, the gateway was paused from the time it
- * was due until it came:
+ * <p>The {@link LeaseSweeper} calls {@link #tick} once per period to show that the gateway is running. If a call is
+ * more than one period late, the gateway is considered paused between the call's due time and its actual time. For
+ * example, with a period of 1 s:
  *
  * <pre>
- *   ticks        │    │    │    ·  (stopped)        │    │
- *   pause                       ├───────────────────┤
- *   last beat            ×                                ▲ now: silent for the time from × to ▲ without the pause
+ *   at  2 s   tick() is called, and a node sends its last heartbeat
+ *   at  3 s   the next tick() is due, but the process has been stopped
+ *   at 10 s   tick() is called late, and records a pause from 3 s to 10 s
+ *   at 11 s   the node's heartbeat counts as 2 s old: 9 s have elapsed, minus the pause of 7 s
  * </pre>
  *
- * <p>Leases are not modified: beats stay plain instants, and {@link #since} subtracts the pauses. A pause counts from
- * the instant the tick is overdue, so the result is the same before and after the sweep notices it.
+ * <p>A pause does not modify any lease. Leases store plain timestamps, and {@link #since} subtracts the pauses from the
+ * elapsed time. That method also subtracts a pause that {@link #tick} has not recorded yet, so its result is the same
+ * just before and just after the late call.
  *
- * <p>Threads: one thread ticks; any thread queries an immutable log.
+ * <p>Only one thread may call {@link #tick}. The other methods read an immutable snapshot and may run on any thread.
  */
 final class GatewayPauses {
     private final Ticker ticker;
     private final long period;
-    private final long memory;
+    private final long retention;
     private volatile Log log;
 
     /**
-     * @param period the expected interval of {@link #tick}
-     * @param memory silences up to this long are exact; longer ones may be reported too long, but never below it
+     * @param period the expected interval between calls to {@link #tick}
+     * @param retention how long a pause is remembered. Older pauses are no longer subtracted, so {@link #since} may
+     *     overestimate an interval that is longer than {@code retention}
      */
-    GatewayPauses(Ticker ticker, Duration period, Duration memory) {
+    GatewayPauses(Ticker ticker, Duration period, Duration retention) {
         this.ticker = ticker;
         this.period = period.toNanos();
-        this.memory = memory.toNanos();
+        this.retention = retention.toNanos();
         this.log = new Log(ticker.nanos(), List.of());
     }
 
-    /** A pause of the gateway, on the monotonic clock. */
+    /** An interval during which the gateway was not running. Both times are nanoseconds on the monotonic clock. */
     private record Pause(long start, long end) {}
 
-    /** @param pauses oldest first, disjoint */
+    /** @param pauses the recorded pauses, oldest first; they do not overlap */
     private record Log(long lastTick, List<Pause> pauses) {}
 
     long now() {
         return ticker.nanos();
     }
 
-    /** Records that the gateway is running. Called by one thread, once a period. */
+    /** Records that the gateway is running. Must be called once per period, by a single thread. */
     void tick() {
         long now = ticker.nanos();
         Log before = log;
         List<Pause> pauses = before.pauses();
-        boolean wasAway = isLate(before, now);
-        if (wasAway || !pauses.isEmpty()) {
+        boolean wasPaused = isLate(before, now);
+        if (wasPaused || !pauses.isEmpty()) {
             List<Pause> kept = new ArrayList<>(pauses);
-            if (wasAway) {
+            if (wasPaused) {
                 kept.add(new Pause(before.lastTick() + period, now));
             }
-            kept.removeIf(pause -> since(before, pause.end(), now) > memory);
+            kept.removeIf(pause -> since(before, pause.end(), now) > retention);
             pauses = List.copyOf(kept);
         }
         log = new Log(now, pauses);
     }
 
-    /** Returns the nanoseconds since {@code then} without pauses; never negative. */
+    /** Returns the nanoseconds elapsed since the given time, excluding pauses. The result is never negative. */
     long since(long then) {
         return since(log, then, ticker.nanos());
     }
 
-    /** Returns the number of pauses kept. */
-    int remembered() {
+    /** Returns the number of pauses that are currently remembered. */
+    int pauseCount() {
         return log.pauses().size();
     }
 
-    private long since(Log at, long then, long now) {
+    private long since(Log snapshot, long then, long now) {
         long age = now - then;
-        long away = isLate(at, now) ? overlap(age, now - (at.lastTick() + period), 0) : 0;
-        for (int i = at.pauses().size() - 1; i >= 0; i--) {
-            Pause pause = at.pauses().get(i);
+        long paused = isLate(snapshot, now) ? overlap(age, now - (snapshot.lastTick() + period), 0) : 0;
+        for (int i = snapshot.pauses().size() - 1; i >= 0; i--) {
+            Pause pause = snapshot.pauses().get(i);
             if (now - pause.end() >= age) {
-                break; // this pause and all earlier ones had ended by then
+                break; // this pause and all earlier ones ended before the interval began
             }
-            away += overlap(age, now - pause.start(), now - pause.end());
+            paused += overlap(age, now - pause.start(), now - pause.end());
         }
-        return Math.max(0, age - away);
+        return Math.max(0, age - paused);
     }
 
-    private boolean isLate(Log at, long now) {
-        return now - at.lastTick() > 2 * period;
+    private boolean isLate(Log snapshot, long now) {
+        return now - snapshot.lastTick() > 2 * period;
     }
 
-    /** All arguments are ages, since the clock itself may overflow. */
+    /**
+     * Returns how much of a pause lies within the last {@code age} nanoseconds. The pause's start and end are given as
+     * nanoseconds before now, because monotonic timestamps may overflow and cannot be compared directly.
+     */
     private static long overlap(long age, long startAge, long endAge) {
         return Math.max(0, Math.min(age, startAge) - Math.max(0, endAge));
     }

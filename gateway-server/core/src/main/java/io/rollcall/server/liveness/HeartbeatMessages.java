@@ -15,54 +15,57 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the replies to heartbeats. An acknowledgement depends only on the namespace's state, so one is built for each
- * state and sent to all nodes: a beat allocates almost nothing. Thread-safe.
+ * Builds the replies to heartbeats. An acknowledgment depends only on the namespace's state, so one acknowledgment is
+ * built per revision and shared by all nodes. As a result, a heartbeat allocates almost nothing. Thread-safe.
  */
 final class HeartbeatMessages {
     private final Registry registry;
-    private final DuplicateNodes duplicates;
+    private final DuplicateNodeDetector duplicates;
     private final ReplyEnvelope envelope;
     private final Map<NamespaceName, Acknowledgements> acknowledgements = new ConcurrentHashMap<>();
 
-    /** @param duplicates notified of heartbeats of replaced sessions */
-    HeartbeatMessages(Registry registry, DuplicateNodes duplicates) {
+    /** @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced */
+    HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates) {
         this.registry = registry;
         this.duplicates = duplicates;
         this.envelope = new ReplyEnvelope(registry.id());
     }
 
-    /** @param revision identifies the state: each change has its own */
+    /** A cached acknowledgment and the revision for which it was built. */
     private record Acknowledgement(long revision, HeartbeatResponse response) {}
 
-    /** The acknowledgements of one namespace: how many were sent, and the latest, which is sent again. */
+    /** The number of acknowledgments sent for one namespace, and the cached acknowledgment. */
     private static final class Acknowledgements {
         private final LongAdder sent = new LongAdder();
         private volatile @Nullable Acknowledgement latest;
     }
 
-    /** @param counts whether the heartbeat keeps a lease alive */
-    HeartbeatResponse answer(NamespaceName namespace, NodeId id, long incarnationNumber, boolean counts) {
-        return counts ? acknowledged(namespace) : notFound(namespace, id, incarnationNumber);
+    /** @param renewed whether the heartbeat renewed a lease */
+    HeartbeatResponse reply(NamespaceName namespace, NodeId id, long incarnationNumber, boolean renewed) {
+        return renewed ? acknowledged(namespace) : notFound(namespace, id, incarnationNumber);
     }
 
     HeartbeatResponse acknowledged(NamespaceName namespace) {
         NamespaceState state = registry.of(namespace).state();
-        Acknowledgements all = acknowledgements.get(namespace);
-        if (all == null) {
-            all = acknowledgements.computeIfAbsent(namespace, absent -> new Acknowledgements());
+        Acknowledgements entry = acknowledgements.get(namespace);
+        if (entry == null) {
+            entry = acknowledgements.computeIfAbsent(namespace, absent -> new Acknowledgements());
         }
-        all.sent.increment();
-        Acknowledgement known = all.latest;
-        if (known == null || known.revision() != state.revision()) {
-            known = new Acknowledgement(
+        entry.sent.increment();
+        Acknowledgement cached = entry.latest;
+        if (cached == null || cached.revision() != state.revision()) {
+            cached = new Acknowledgement(
                     state.revision(),
                     encoded(response(state).setStatus("acknowledged").build()));
-            all.latest = known;
+            entry.latest = cached;
         }
-        return known.response();
+        return cached.response();
     }
 
-    /** Returns the same message, which keeps its texts in UTF-8 instead of encoding them each time that it is sent. */
+    /**
+     * Returns a copy of the response in which the strings are already encoded as UTF-8. Protobuf then does not have to
+     * encode them each time the cached response is sent.
+     */
     private static HeartbeatResponse encoded(HeartbeatResponse response) {
         return response.toBuilder()
                 .setStatusBytes(response.getStatusBytes())
@@ -70,23 +73,23 @@ final class HeartbeatMessages {
                 .build();
     }
 
-    /** Returns how many heartbeats of a namespace were acknowledged. */
-    long acknowledgements(NamespaceName namespace) {
-        Acknowledgements all = acknowledgements.get(namespace);
-        return all == null ? 0 : all.sent.sum();
+    /** Returns the number of heartbeats that this gateway has acknowledged in the given namespace. */
+    long acknowledgedCount(NamespaceName namespace) {
+        Acknowledgements entry = acknowledgements.get(namespace);
+        return entry == null ? 0 : entry.sent.sum();
     }
 
     HeartbeatResponse notFound(NamespaceName namespace, NodeId id, long incarnationNumber) {
         NamespaceState state = registry.of(namespace).state();
         Optional<Reason> reason = state.endedSessions().of(id, incarnationNumber);
         if (reason.filter(Reason.REPLACED::equals).isPresent()) {
-            duplicates.heardAfterReplacement(namespace, id);
+            duplicates.recordStaleHeartbeat(namespace, id);
         }
         SessionEnd ended = reason.map(Reason::name).map(SessionEnd::valueOf).orElse(SessionEnd.UNKNOWN);
         return response(state).setStatus("not_found").setEnded(ended).build();
     }
 
     private HeartbeatResponse.Builder response(NamespaceState state) {
-        return envelope.on(HeartbeatResponse.newBuilder(), state);
+        return envelope.stamp(HeartbeatResponse.newBuilder(), state);
     }
 }

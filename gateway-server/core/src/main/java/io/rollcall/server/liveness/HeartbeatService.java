@@ -2,8 +2,8 @@ package io.rollcall.server.liveness;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.failure.Patience;
-import io.rollcall.server.failure.Replies;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.error.Replies;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.namespace.NamespaceName;
@@ -15,35 +15,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Serves Heartbeat and KeepAlive. The hot path: it looks up a lease and updates one number; it never blocks. A
- * heartbeat for a lease whose expiry is being committed is answered when the outcome is known, and one for which another
- * gateway decides when that has answered. Thread-safe; the caller comes from the current gRPC context.
+ * Implements the Heartbeat and KeepAlive RPCs. This is the hot path: a heartbeat looks up a lease and updates one
+ * timestamp, without blocking. The reply is deferred if the lease's expiry is being committed, or if the heartbeat must
+ * be forwarded to the namespace's owner. Thread-safe. The caller's identity is read from the current gRPC context.
  */
 public final class HeartbeatService {
     private final Leases leases;
-    private final DistantLeases distant;
-    private final Patience patience;
+    private final RemoteLeases remoteLeases;
+    private final NoOwnerRetry retry;
     private final HeartbeatMessages messages;
-    private final Executor late;
+    private final Executor deferredExecutor;
 
     /**
-     * @param distant asked where another gateway decides
-     * @param patience with which streams wait for one that does; calls are repeated by who holds them
-     * @param duplicates notified of heartbeats of replaced sessions
-     * @param late answers heartbeats that had to wait
+     * @param remoteLeases renews the leases of namespaces that another gateway owns
+     * @param retry retries heartbeats from a KeepAlive stream while no gateway owns the namespace. Unary heartbeats are
+     *     retried by an interceptor instead
+     * @param duplicates the detector to notify of a heartbeat from a session that a newer registration has replaced
+     * @param deferredExecutor the executor that sends deferred replies
      */
     public HeartbeatService(
             Registry registry,
             Leases leases,
-            DistantLeases distant,
-            Patience patience,
-            DuplicateNodes duplicates,
-            Executor late) {
+            RemoteLeases remoteLeases,
+            NoOwnerRetry retry,
+            DuplicateNodeDetector duplicates,
+            Executor deferredExecutor) {
         this.leases = leases;
-        this.distant = distant;
-        this.patience = patience;
+        this.remoteLeases = remoteLeases;
+        this.retry = retry;
         this.messages = new HeartbeatMessages(registry, duplicates);
-        this.late = late;
+        this.deferredExecutor = deferredExecutor;
     }
 
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
@@ -51,30 +52,32 @@ public final class HeartbeatService {
         NodeId id = NodeId.of(request.getNodeId());
         NamespaceName namespace = caller.namespace();
         long now = leases.now();
-        NamespaceLeases running = leases.find(namespace);
-        if (running == null) {
+        NamespaceLeases namespaceLeases = leases.find(namespace);
+        if (namespaceLeases == null) {
             Replies.send(
                     reply,
-                    distant.beat(namespace, id, request.getIncarnation()),
-                    heard -> messages.answer(namespace, id, request.getIncarnation(), heard.isPresent()));
+                    remoteLeases.renew(namespace, id, request.getIncarnation()),
+                    session -> messages.reply(namespace, id, request.getIncarnation(), session.isPresent()));
             return;
         }
-        Lease lease = running.find(id, request.getIncarnation());
-        if (running.counts(lease, now)) {
+        Lease lease = namespaceLeases.find(id, request.getIncarnation());
+        if (namespaceLeases.tryRenew(lease, now)) {
             Replies.send(reply, messages.acknowledged(namespace));
             return;
         }
-        CompletableFuture<Boolean> outcome = running.outcome(lease, now);
+        CompletableFuture<Boolean> outcome = namespaceLeases.renewAsync(lease, now);
         Replies.send(
                 reply,
                 outcome,
-                counts -> messages.answer(namespace, id, request.getIncarnation(), counts),
-                outcome.isDone() ? Runnable::run : late);
+                renewed -> messages.reply(namespace, id, request.getIncarnation(), renewed),
+                outcome.isDone() ? Runnable::run : deferredExecutor);
     }
 
-    /** Returns how many heartbeats of a namespace kept a lease alive since the start, streams included. */
-    public long acknowledged(NamespaceName namespace) {
-        return messages.acknowledgements(namespace);
+    /**
+     * Returns how many heartbeats, unary or streamed, this gateway has acknowledged in the namespace since startup.
+     */
+    public long acknowledgedCount(NamespaceName namespace) {
+        return messages.acknowledgedCount(namespace);
     }
 
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */
@@ -82,10 +85,10 @@ public final class HeartbeatService {
         return KeepAliveService.open(
                 CurrentCall.caller(),
                 leases,
-                distant,
-                patience,
+                remoteLeases,
+                retry,
                 messages,
                 (ServerCallStreamObserver<HeartbeatResponse>) reply,
-                late);
+                deferredExecutor);
     }
 }

@@ -2,7 +2,7 @@ package io.rollcall.server.liveness;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.failure.Patience;
+import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.v1.HeartbeatRequest;
@@ -13,66 +13,75 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of heartbeats. Each is answered as Heartbeat would; {@code not_found} is the last answer. If the stream
- * ends for any other reason, the lease records that, and the sweep suspects the node unless it is heard from again.
+ * Handles one KeepAlive stream. Each heartbeat gets the same reply as a unary Heartbeat call, and a {@code not_found}
+ * reply completes the stream. If the stream closes for any other reason, the node's lease records that the stream is
+ * broken. The {@link LeaseSweeper} then marks the node as suspected, unless another heartbeat arrives within a grace
+ * period.
  *
- * <p>The next heartbeat is read only after the previous answer has been sent, so a client that does not read costs one
- * message.
+ * <p>The next heartbeat is requested only after the previous reply has been sent, so a client that stops reading holds
+ * little memory.
  *
- * <p>Threads: gRPC calls back one at a time for one stream. The answer to a heartbeat that had to wait for its lease's
- * verdict comes from another thread. No heartbeat is read meanwhile, so only the callbacks for the stream's end and
- * readiness can run concurrently: those take the lock.
+ * <p>gRPC runs the callbacks of a stream one at a time. However, if a heartbeat's outcome is not known immediately, its
+ * reply is deferred and sent from another thread. No further heartbeat is read in the meantime, so only the close and
+ * readiness callbacks can run concurrently with that thread. These callbacks are therefore synchronized.
  */
 final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private final Caller caller;
     private final Leases leases;
-    private final DistantLeases distant;
-    private final Patience patience;
+    private final RemoteLeases remoteLeases;
+    private final NoOwnerRetry retry;
     private final HeartbeatMessages messages;
     private final ServerCallStreamObserver<HeartbeatResponse> reply;
-    private final Executor late;
-    /** That of the last acknowledged heartbeat; null: none, or the end has been recorded. */
-    private @Nullable HeardSession kept;
+    private final Executor deferredExecutor;
+    /**
+     * The node session that was renewed by the last acknowledged heartbeat. Null before the first acknowledgment. Reset
+     * to null once the session has been notified that the stream closed.
+     */
+    private @Nullable RenewableSession lastSession;
 
-    private long keptAt;
-    private boolean isAnswerWaiting;
-    /** Whether a heartbeat waits for its answer. Guarded by this where threads may race, like the fields below. */
-    private boolean isVerdictDue;
+    private long lastRenewedAt;
+    private boolean isReplyQueued;
+    /**
+     * Whether the reply to a heartbeat is deferred because its outcome is not known yet. While a reply is deferred,
+     * this field and the following fields are guarded by {@code this}.
+     */
+    private boolean isOutcomePending;
 
     private boolean isHalfClosed;
-    private volatile boolean isOver;
+    private volatile boolean isClosed;
 
     private KeepAliveService(
             Caller caller,
             Leases leases,
-            DistantLeases distant,
-            Patience patience,
+            RemoteLeases remoteLeases,
+            NoOwnerRetry retry,
             HeartbeatMessages messages,
             ServerCallStreamObserver<HeartbeatResponse> reply,
-            Executor late) {
+            Executor deferredExecutor) {
         this.caller = caller;
         this.leases = leases;
-        this.distant = distant;
-        this.patience = patience;
+        this.remoteLeases = remoteLeases;
+        this.retry = retry;
         this.messages = messages;
         this.reply = reply;
-        this.late = late;
+        this.deferredExecutor = deferredExecutor;
     }
 
-    /** @param late answers heartbeats that had to wait */
+    /** @param deferredExecutor the executor that sends a reply if the heartbeat's outcome was not known immediately */
     static KeepAliveService open(
             Caller caller,
             Leases leases,
-            DistantLeases distant,
-            Patience patience,
+            RemoteLeases remoteLeases,
+            NoOwnerRetry retry,
             HeartbeatMessages messages,
             ServerCallStreamObserver<HeartbeatResponse> reply,
-            Executor late) {
-        KeepAliveService stream = new KeepAliveService(caller, leases, distant, patience, messages, reply, late);
+            Executor deferredExecutor) {
+        KeepAliveService stream =
+                new KeepAliveService(caller, leases, remoteLeases, retry, messages, reply, deferredExecutor);
         reply.disableAutoRequest();
-        reply.setOnReadyHandler(stream::answerLeft);
-        reply.setOnCancelHandler(stream::broke);
-        reply.setOnCloseHandler(stream::broke);
+        reply.setOnReadyHandler(stream::onReplySent);
+        reply.setOnCancelHandler(stream::onStreamClosed);
+        reply.setOnCloseHandler(stream::onStreamClosed);
         reply.request(1);
         return stream;
     }
@@ -80,80 +89,89 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     @Override
     public void onNext(HeartbeatRequest request) {
         NodeId id = NodeId.of(request.getNodeId());
-        NamespaceLeases running = leases.find(caller.namespace());
-        if (running != null) {
-            Lease lease = running.find(id, request.getIncarnation());
+        NamespaceLeases namespaceLeases = leases.find(caller.namespace());
+        if (namespaceLeases != null) {
+            Lease lease = namespaceLeases.find(id, request.getIncarnation());
             long now = leases.now();
-            if (lease != null && running.counts(lease, now)) {
+            if (lease != null && namespaceLeases.tryRenew(lease, now)) {
                 acknowledge(lease, now);
                 return;
             }
         }
-        isVerdictDue = true;
-        CompletableFuture<Optional<Heard>> outcome = patience.ask(() -> heard(id, request.getIncarnation()));
-        // A refusal may come on a thread that holds another stream's lock.
-        Executor refusing = outcome.isDone() ? Runnable::run : late;
-        var unused = outcome.whenComplete((heard, failure) -> {
+        isOutcomePending = true;
+        CompletableFuture<Optional<Renewal>> outcome = retry.execute(() -> renew(id, request.getIncarnation()));
+        // If the outcome is not known yet, another thread will complete the future. That thread may hold another
+        // stream's lock, so use the executor to send the error if the heartbeat is refused.
+        Executor refusalExecutor = outcome.isDone() ? Runnable::run : deferredExecutor;
+        var unused = outcome.whenComplete((renewal, failure) -> {
             if (failure != null) {
-                refusing.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
+                refusalExecutor.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
             } else {
-                answerLate(heard.orElse(null), id, request.getIncarnation());
+                sendDeferredReply(renewal.orElse(null), id, request.getIncarnation());
             }
         });
     }
 
-    /** @param at when the heartbeat was recorded, on the clock of the beats */
-    private record Heard(HeardSession session, long at) {}
+    /** A successful renewal of a session's lease, and the time of the renewal on the monotonic clock. */
+    private record Renewal(RenewableSession session, long at) {}
 
-    /** Asks whoever decides now: that may change while a heartbeat waits. */
-    private CompletableFuture<Optional<Heard>> heard(NodeId id, long incarnationNumber) {
-        if (isOver) {
-            // Its credentials may have been withdrawn while it waited (I2).
+    /**
+     * Renews the lease locally if this gateway owns the namespace, and otherwise forwards the heartbeat to the owner.
+     * Ownership is checked on each attempt, because the owner may change between retries.
+     */
+    private CompletableFuture<Optional<Renewal>> renew(NodeId id, long incarnationNumber) {
+        if (isClosed) {
+            // Do not renew the lease if the stream has closed. The caller's credentials may have been revoked while
+            // this heartbeat was waiting to be retried (I2).
             return CompletableFuture.completedFuture(Optional.empty());
         }
         long now = leases.now();
-        NamespaceLeases running = leases.find(caller.namespace());
-        if (running == null) {
-            return distant.beat(caller.namespace(), id, incarnationNumber)
-                    .thenApply(session -> session.map(it -> new Heard(it, now)));
+        NamespaceLeases namespaceLeases = leases.find(caller.namespace());
+        if (namespaceLeases == null) {
+            return remoteLeases
+                    .renew(caller.namespace(), id, incarnationNumber)
+                    .thenApply(session -> session.map(it -> new Renewal(it, now)));
         }
-        Optional<Lease> lease = Optional.ofNullable(running.find(id, incarnationNumber));
-        CompletableFuture<Boolean> verdict = running.outcome(lease.orElse(null), now);
-        return verdict.thenApplyAsync(
-                counts -> lease.filter(it -> counts).map(it -> new Heard(it, now)),
-                verdict.isDone() ? Runnable::run : late); // not on the registry's writer
+        Optional<Lease> lease = Optional.ofNullable(namespaceLeases.find(id, incarnationNumber));
+        CompletableFuture<Boolean> outcome = namespaceLeases.renewAsync(lease.orElse(null), now);
+        return outcome.thenApplyAsync(
+                renewed -> lease.filter(it -> renewed).map(it -> new Renewal(it, now)),
+                outcome.isDone() ? Runnable::run : deferredExecutor); // keep this work off the registry's writer thread
     }
 
     private void acknowledge(Lease lease, long now) {
-        kept = lease;
-        keptAt = now;
+        lastSession = lease;
+        lastRenewedAt = now;
         reply.onNext(messages.acknowledged(caller.namespace()));
-        isAnswerWaiting = !reply.isReady();
-        if (!isAnswerWaiting) {
+        isReplyQueued = !reply.isReady();
+        if (!isReplyQueued) {
             reply.request(1);
         }
     }
 
-    private void end(NodeId id, long incarnationNumber) {
-        isOver = true;
+    private void completeNotFound(NodeId id, long incarnationNumber) {
+        isClosed = true;
         reply.onNext(messages.notFound(caller.namespace(), id, incarnationNumber));
         reply.onCompleted();
     }
 
-    /** If the stream has ended meanwhile, a heartbeat that counts was this stream's last. */
-    private synchronized void answerLate(@Nullable Heard heard, NodeId id, long incarnationNumber) {
-        isVerdictDue = false;
-        if (heard != null) {
-            kept = heard.session();
-            keptAt = heard.at();
+    /**
+     * Sends a heartbeat reply whose outcome was not known immediately. If the stream has closed in the meantime, sends
+     * nothing and records in the node's lease that the stream is broken.
+     */
+    private synchronized void sendDeferredReply(@Nullable Renewal renewal, NodeId id, long incarnationNumber) {
+        isOutcomePending = false;
+        if (renewal != null) {
+            lastSession = renewal.session();
+            lastRenewedAt = renewal.at();
         }
-        if (isOver) {
-            broke();
+        if (isClosed) {
+            onStreamClosed();
             return;
         }
         try {
-            if (heard == null) {
-                end(id, incarnationNumber);
+            if (renewal == null) {
+                completeNotFound(id, incarnationNumber);
                 return;
             }
             reply.onNext(messages.acknowledged(caller.namespace()));
@@ -161,53 +179,53 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
                 onCompleted();
                 return;
             }
-            isAnswerWaiting = true; // first: the ready callback comes from another thread
+            isReplyQueued = true; // set before checking isReady(), because onReplySent() may run concurrently
             if (reply.isReady()) {
-                answerLeft();
+                onReplySent();
             }
         } catch (RuntimeException e) {
-            refuse(e); // nothing else would inform the client
+            refuse(e); // fail the stream, because the executor would not report the exception to the client
         }
     }
 
-    private synchronized void refuse(Throwable why) {
-        if (!isOver) {
-            isOver = true;
-            reply.onError(why);
+    private synchronized void refuse(Throwable cause) {
+        if (!isClosed) {
+            isClosed = true;
+            reply.onError(cause);
         }
     }
 
-    private synchronized void answerLeft() {
-        if (isAnswerWaiting) {
-            isAnswerWaiting = false;
+    private synchronized void onReplySent() {
+        if (isReplyQueued) {
+            isReplyQueued = false;
             reply.request(1);
         }
     }
 
-    /** The client half-closed without removing the node. */
+    /** Called when the client half-closes the stream. Completes the stream once any deferred reply has been sent. */
     @Override
     public synchronized void onCompleted() {
         isHalfClosed = true;
-        if (!isVerdictDue) {
-            boolean wasOver = isOver;
-            broke();
-            if (!wasOver) {
+        if (!isOutcomePending) {
+            boolean wasClosed = isClosed;
+            onStreamClosed();
+            if (!wasClosed) {
                 reply.onCompleted();
             }
         }
     }
 
     @Override
-    public void onError(Throwable cancelled) {
-        broke();
+    public void onError(Throwable cause) {
+        onStreamClosed();
     }
 
-    private synchronized void broke() {
-        isOver = true;
-        HeardSession session = kept;
-        kept = null;
+    private synchronized void onStreamClosed() {
+        isClosed = true;
+        RenewableSession session = lastSession;
+        lastSession = null;
         if (session != null) {
-            session.streamBroke(keptAt, leases.now());
+            session.recordBrokenStream(lastRenewedAt, leases.now());
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.liveness;
 
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.Session;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,258 +11,309 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session's lease: when it was last heard from, and whether it runs.
+ * The lease of one node session (one registration of a node). It consists of the time of the last renewal and one of
+ * three states:
+ *
+ * <ul>
+ *   <li><b>Running:</b> heartbeats renew the lease.
+ *   <li><b>Sealed:</b> the lease has timed out, and its expiry is being committed to the store. Heartbeats wait for the
+ *       outcome of that commit, and renew the lease only if the commit fails.
+ *   <li><b>Ended:</b> the lease can never be renewed again.
+ * </ul>
  *
  * <pre>
- *              sealIf (the sweep)             end (its commit)
- *   running ───────────────────────▶ sealed ──────────────────▶ ended
- *      ▲ ◀───────────────────────────── unseal (that failed)      ▲
- *      └──────────────────────────────────────────────────────────┘ end (removed, replaced)
+ *   transition          method   cause
+ *   running → sealed    sealIf   the periodic lease check (LeaseSweeper) found that the lease has timed out
+ *   sealed  → running   unseal   the expiry could not be committed
+ *   sealed  → ended     end      the expiry was committed, or the session was removed or replaced
+ *   running → ended     end      the session was removed or replaced
  * </pre>
  *
- * A sealed lease is about to expire: the outcome is known once the expiry is committed or has failed. A heartbeat that
- * arrives meanwhile waits for the outcome, and counts if the lease continues. So no heartbeat is acknowledged after a
- * committed expiry (T2), and no node is failed by an uncommitted one (D2).
+ * <p>The sealed state ensures that no heartbeat is acknowledged after a committed expiry (T2), and that a node never
+ * learns of an expiry that has not been committed (D2).
  *
- * <p>Threads: heartbeats of many threads and the sweep share one number, whose two lowest bits are the state (so beats
- * have a resolution of 4 ns). {@link #beat} and {@link #sealIf} are both a compare-and-set on it: of a late heartbeat
- * and a seal exactly one wins. Only operations on a sealed lease take its lock, for a few instructions.
+ * <p>This class is thread-safe. The renewal time and the state are packed into one {@code long}. The state takes the
+ * two lowest bits, so times have a resolution of 4 ns. {@link #renew} and {@link #sealIf} both update that value with
+ * compare-and-set, so if a late heartbeat races with an expiry, exactly one of the two succeeds. This object's monitor
+ * guards the queue of waiting heartbeats and is held only briefly; {@link #renew} never acquires it.
  */
-final class Lease implements HeardSession {
+final class Lease implements RenewableSession {
     private static final long ENDED = 1;
     private static final long SEALED = 2;
-    private static final long STATE = ENDED | SEALED;
+    private static final long STATE_MASK = ENDED | SEALED;
 
-    /** Whether the node is suspected, by the last committed change. */
+    /** The bit of {@code suspectedRenewal} that is set while the node is marked as suspected in the registry. */
     private static final long SUSPECTED = 1;
 
     /**
-     * Limit of heartbeats that wait for one seal's outcome: a client sends one at a time and retries after its
-     * deadline.
+     * The maximum number of heartbeats that can wait while the lease's expiry is being committed. A client sends one
+     * heartbeat at a time, but several can accumulate because the client retries whenever a call times out.
      */
-    static final int MOST_WAITING = 8;
+    static final int MAX_WAITERS = 8;
 
-    private static final AtomicLongFieldUpdater<Lease> LAST_BEAT =
-            AtomicLongFieldUpdater.newUpdater(Lease.class, "lastBeat");
+    private static final AtomicLongFieldUpdater<Lease> LAST_RENEWAL =
+            AtomicLongFieldUpdater.newUpdater(Lease.class, "lastRenewal");
 
-    private static final AtomicLongFieldUpdater<Lease> SUSPECTED_BEAT =
-            AtomicLongFieldUpdater.newUpdater(Lease.class, "suspectedBeat");
+    private static final AtomicLongFieldUpdater<Lease> SUSPECTED_RENEWAL =
+            AtomicLongFieldUpdater.newUpdater(Lease.class, "suspectedRenewal");
 
     private final Session session;
-    /** With the state; through {@link #LAST_BEAT}, as an AtomicLong for each lease would take memory. */
-    private volatile long lastBeat;
+    /**
+     * The time of the last renewal, with the {@link #ENDED} and {@link #SEALED} flags in its two lowest bits. Updated
+     * through {@link #LAST_RENEWAL}, which avoids allocating an AtomicLong for every lease.
+     */
+    private volatile long lastRenewal;
 
     private volatile long endedAt;
     /**
-     * The last beat when the sweep suspected the node, with {@link #SUSPECTED}, which the writer sets; through {@link
-     * #SUSPECTED_BEAT}.
+     * A copy of the last renewal time, taken when the {@link LeaseSweeper} decided to mark the node as suspected. If
+     * the current renewal time differs from this copy, a heartbeat has arrived since then. The lowest bit holds the
+     * {@link #SUSPECTED} flag, which the registry's writer thread sets. Updated through {@link #SUSPECTED_RENEWAL}.
      */
-    private volatile long suspectedBeat;
+    private volatile long suspectedRenewal;
 
     private volatile @Nullable BrokenStream brokenStream;
-    /** Oldest first; guarded by this. Null: none, as always unless sealed. */
-    private @Nullable Deque<Waiting> waiting;
+    /**
+     * The heartbeats that arrived while the lease's expiry was being committed and that are waiting for the result,
+     * oldest first. Null if there are none. Guarded by {@code this}.
+     */
+    private @Nullable Deque<Waiter> waiters;
 
-    /** @param now see {@link Ticker}; the lease starts with its full time */
+    /** @param now the initial renewal time, as a {@link Ticker} time */
     Lease(Session session, long now) {
         this.session = session;
-        this.lastBeat = now & ~STATE;
-        this.suspectedBeat = now & ~STATE;
+        this.lastRenewal = now & ~STATE_MASK;
+        this.suspectedRenewal = now & ~STATE_MASK;
     }
 
     /** The result of a heartbeat. */
-    enum Beat {
-        /** The lease runs and was renewed. */
-        COUNTS,
-        /** The outcome is not known yet; see {@link #await}. */
-        WAITS,
-        /** The lease has ended for good. */
-        TOO_LATE
+    enum RenewResult {
+        /** The lease was renewed. */
+        RENEWED,
+        /**
+         * The lease is sealed (its expiry is being committed), so the outcome is not known yet. See
+         * {@link #renewAsync}.
+         */
+        PENDING,
+        /** The lease has expired, or its session was removed or replaced. The lease can never be renewed. */
+        EXPIRED
     }
 
-    /** A heartbeat that came while the lease was sealed. */
-    private record Waiting(long beat, CompletableFuture<Boolean> counts) {}
+    /**
+     * A heartbeat that arrived while the lease's expiry was being committed, and waits for the outcome of that commit.
+     */
+    private record Waiter(long receivedAt, CompletableFuture<Boolean> renewed) {}
 
     /**
-     * A stream that ended without the session leaving.
+     * A heartbeat stream that closed while its session was still registered.
      *
-     * @param beat the last heartbeat received on it
-     * @param at when it broke, on the monotonic clock
+     * @param lastHeartbeat the time of the last heartbeat on the stream
+     * @param at the time at which the stream closed, on the monotonic clock
      */
-    record BrokenStream(long beat, long at) {}
+    record BrokenStream(long lastHeartbeat, long at) {}
 
     Session session() {
         return session;
     }
 
     boolean hasEnded() {
-        return (lastBeat & ENDED) != 0;
+        return (lastRenewal & ENDED) != 0;
     }
 
-    /** Returns whether the lease is neither sealed nor ended. */
+    /** Returns whether the lease can be renewed, which means that it has not ended and no expiry is being committed. */
     boolean isRunning() {
-        return (lastBeat & STATE) == 0;
+        return (lastRenewal & STATE_MASK) == 0;
     }
 
     boolean isSealed() {
-        return (lastBeat & STATE) == SEALED;
+        return (lastRenewal & STATE_MASK) == SEALED;
     }
 
-    /** Records whether the node is suspected, once that is committed. */
-    void suspected(boolean isSuspectedNow) {
-        SUSPECTED_BEAT.updateAndGet(this, beat -> isSuspectedNow ? beat | SUSPECTED : beat & ~SUSPECTED);
+    /** Sets whether the node is suspected. Called after the status change has been committed. */
+    void setSuspected(boolean isSuspectedNow) {
+        SUSPECTED_RENEWAL.updateAndGet(this, value -> isSuspectedNow ? value | SUSPECTED : value & ~SUSPECTED);
     }
 
     boolean isSuspected() {
-        return (suspectedBeat & SUSPECTED) != 0;
+        return (suspectedRenewal & SUSPECTED) != 0;
     }
 
-    /** Returns when the end was committed; only after {@link #end}. */
+    /** Returns the time at which the expiry or removal was committed. Valid only after {@link #end}. */
     long endedAt() {
         return endedAt;
     }
 
-    /** Returns the time of the last heartbeat, whether the lease has ended or not; see {@link Ticker}. */
-    long lastBeat() {
-        return lastBeat & ~STATE;
+    /** Returns the {@link Ticker} time of the last renewal, even if the lease is sealed or has ended. */
+    long lastRenewal() {
+        return lastRenewal & ~STATE_MASK;
     }
 
-    /** Records a heartbeat. */
-    Beat beat(long now) {
-        long before = lastBeat;
-        while ((before & STATE) == 0) {
-            // An older beat of another thread, or a lease that began with credit: the later time counts.
-            if (now - before <= 0) {
-                heardBefore(before);
-                return Beat.COUNTS;
+    /** Renews the lease, unless it has ended or its expiry is being committed. */
+    RenewResult renew(long now) {
+        long current = lastRenewal;
+        while ((current & STATE_MASK) == 0) {
+            // Never move the renewal time backward. It can be later than "now" if another thread recorded a newer
+            // heartbeat, or if the lease was extended when this gateway became the namespace's owner.
+            if (now - current <= 0) {
+                markRenewedSinceSuspected(current);
+                return RenewResult.RENEWED;
             }
-            if (LAST_BEAT.compareAndSet(this, before, now & ~STATE)) {
-                return Beat.COUNTS;
+            if (LAST_RENEWAL.compareAndSet(this, current, now & ~STATE_MASK)) {
+                return RenewResult.RENEWED;
             }
-            before = lastBeat;
+            current = lastRenewal;
         }
-        return (before & ENDED) == 0 ? Beat.WAITS : Beat.TOO_LATE;
-    }
-
-    /** Takes back a suspicion by a beat that does not change when the last one was. */
-    private void heardBefore(long last) {
-        SUSPECTED_BEAT.updateAndGet(this, beat -> (beat & ~SUSPECTED) == last ? beat - (STATE + 1) : beat);
+        return (current & ENDED) == 0 ? RenewResult.PENDING : RenewResult.EXPIRED;
     }
 
     /**
-     * Records a heartbeat and completes with whether it counts: at once, or when the seal's outcome is known, on the
-     * thread that determines it. If more than {@value #MOST_WAITING} wait for one outcome, the oldest is refused.
+     * Records a heartbeat that did not advance the renewal time. {@link #wasRenewedSinceSuspected} detects heartbeats
+     * by comparing the renewal time with the copy saved in {@code suspectedRenewal}, and would miss this heartbeat.
+     * This method therefore moves the saved copy back by 4 ns, so that the two times differ.
      */
-    CompletableFuture<Boolean> await(long now) {
-        CompletableFuture<Boolean> counts = new CompletableFuture<>();
-        Waiting dropped = null;
+    private void markRenewedSinceSuspected(long last) {
+        SUSPECTED_RENEWAL.updateAndGet(this, value -> (value & ~SUSPECTED) == last ? value - (STATE_MASK + 1) : value);
+    }
+
+    /**
+     * Renews the lease, and returns a future that completes with whether the renewal succeeded. If the lease is sealed,
+     * the future completes later, on the thread that ends or unseals the lease. If more than {@value #MAX_WAITERS}
+     * heartbeats are waiting, the oldest is refused.
+     */
+    CompletableFuture<Boolean> renewAsync(long now) {
+        CompletableFuture<Boolean> renewed = new CompletableFuture<>();
+        Waiter dropped = null;
         synchronized (this) {
-            Beat found = beat(now);
-            if (found != Beat.WAITS) {
-                counts.complete(found == Beat.COUNTS);
+            RenewResult result = renew(now);
+            if (result != RenewResult.PENDING) {
+                renewed.complete(result == RenewResult.RENEWED);
             } else {
-                Deque<Waiting> queue = waiting == null ? new ArrayDeque<>(1) : waiting;
-                queue.add(new Waiting(now, counts));
-                dropped = queue.size() > MOST_WAITING ? queue.remove() : null;
-                waiting = queue;
+                Deque<Waiter> queue = waiters == null ? new ArrayDeque<>(1) : waiters;
+                queue.add(new Waiter(now, renewed));
+                dropped = queue.size() > MAX_WAITERS ? queue.remove() : null;
+                waiters = queue;
             }
         }
         if (dropped != null) {
-            dropped.counts()
-                    .completeExceptionally(Refusal.STORE_UNAVAILABLE.because(
-                            "whether the lease has expired is not decided yet; send the heartbeat again"));
+            dropped.renewed()
+                    .completeExceptionally(
+                            Refusal.STORE_UNAVAILABLE.because(
+                                    "the lease has timed out, and the gateway is still committing the expiry; send the heartbeat again"));
         }
-        return counts;
+        return renewed;
     }
 
-    /** Returns the nanoseconds since the last heartbeat, pauses included, whether ended or not; for display. */
-    long silence(long now) {
-        return Math.max(0, now - lastBeat());
+    /**
+     * Returns the nanoseconds since the last heartbeat, even if the lease is sealed or has ended. The result includes
+     * time during which the gateway was paused, so use it only for display and not to decide on expiry.
+     */
+    long heartbeatAge(long now) {
+        return Math.max(0, now - lastRenewal());
     }
 
-    /** Seals a running lease if its last beat is too long ago. Returns whether this call did. */
-    boolean sealIf(LongPredicate isTooLongAgo) {
-        long beat = lastBeat;
-        while ((beat & STATE) == 0) {
-            if (!isTooLongAgo.test(beat)) {
+    /**
+     * Seals the lease if it is running and its last renewal time matches the predicate. Sealing blocks renewals while
+     * the lease's expiry is being committed. Returns whether this call sealed the lease.
+     */
+    boolean sealIf(LongPredicate isOverdue) {
+        long current = lastRenewal;
+        while ((current & STATE_MASK) == 0) {
+            if (!isOverdue.test(current)) {
                 return false;
             }
-            if (LAST_BEAT.compareAndSet(this, beat, beat | SEALED)) {
+            if (LAST_RENEWAL.compareAndSet(this, current, current | SEALED)) {
                 return true;
             }
-            // A concurrent beat or end changed it: evaluate the new value.
-            beat = lastBeat;
+            // The lease was renewed or ended concurrently, so evaluate the new value.
+            current = lastRenewal;
         }
         return false;
     }
 
-    /** Reopens the lease after a failed expiry commit; the waiting heartbeats count. No effect if not sealed. */
+    /**
+     * Makes a sealed lease renewable again after its expiry failed to commit. Any heartbeats that were waiting for that
+     * commit now count as renewals. Does nothing if the lease is not sealed.
+     */
     void unseal() {
-        List<Waiting> told;
+        List<Waiter> pending;
         synchronized (this) {
-            long sealed = lastBeat;
-            if ((sealed & STATE) != SEALED) {
+            long sealed = lastRenewal;
+            if ((sealed & STATE_MASK) != SEALED) {
                 return;
             }
-            long last = sealed & ~STATE;
-            told = takeWaiting();
-            for (Waiting one : told) {
-                last = one.beat() - last > 0 ? one.beat() & ~STATE : last;
+            long last = sealed & ~STATE_MASK;
+            pending = drainWaiters();
+            for (Waiter waiter : pending) {
+                last = waiter.receivedAt() - last > 0 ? waiter.receivedAt() & ~STATE_MASK : last;
             }
-            lastBeat = last; // no other thread writes while it is sealed and this is locked
+            lastRenewal = last; // safe: a sealed lease is modified only while holding this object's monitor
         }
-        told.forEach(one -> one.counts().complete(true));
-    }
-
-    /** Ends the lease after its end was committed, regardless of heartbeats. */
-    void end(long now) {
-        List<Waiting> told;
-        synchronized (this) {
-            endedAt = now;
-            LAST_BEAT.getAndUpdate(this, beat -> (beat & ~STATE) | ENDED);
-            told = takeWaiting();
-        }
-        told.forEach(one -> one.counts().complete(false));
-    }
-
-    private List<Waiting> takeWaiting() {
-        Deque<Waiting> told = waiting;
-        waiting = null;
-        return told == null ? List.of() : List.copyOf(told);
-    }
-
-    /** Records the beat for which the node is about to be suspected, if the predicate holds. On the sweep's thread. */
-    boolean suspectIf(LongPredicate isReason) {
-        long beat = lastBeat();
-        if (!isReason.test(beat)) {
-            return false;
-        }
-        SUSPECTED_BEAT.updateAndGet(this, before -> beat | (before & SUSPECTED));
-        return true;
-    }
-
-    /** Returns whether a beat arrived since the node was suspected; nothing else reverts a suspicion (T1). */
-    boolean wasHeardSinceSuspected() {
-        return lastBeat() != (suspectedBeat & ~SUSPECTED);
+        pending.forEach(waiter -> waiter.renewed().complete(true));
     }
 
     /**
-     * Records a broken stream. Ignored if the session was heard elsewhere since: its client has already reconnected.
+     * Ends the lease once its expiry or the removal of its session has been committed. The futures of waiting
+     * heartbeats complete with {@code false} (not renewed).
+     */
+    void end(long now) {
+        List<Waiter> pending;
+        synchronized (this) {
+            endedAt = now;
+            LAST_RENEWAL.getAndUpdate(this, value -> (value & ~STATE_MASK) | ENDED);
+            pending = drainWaiters();
+        }
+        pending.forEach(waiter -> waiter.renewed().complete(false));
+    }
+
+    private List<Waiter> drainWaiters() {
+        Deque<Waiter> pending = waiters;
+        waiters = null;
+        return pending == null ? List.of() : List.copyOf(pending);
+    }
+
+    /**
+     * Returns whether the last renewal time matches the predicate. If it does, saves that time so that
+     * {@link #wasRenewedSinceSuspected} can detect later heartbeats. The {@link LeaseSweeper} calls this method before
+     * it marks the node as suspected.
+     */
+    boolean suspectIf(LongPredicate shouldSuspect) {
+        long renewedAt = lastRenewal();
+        if (!shouldSuspect.test(renewedAt)) {
+            return false;
+        }
+        SUSPECTED_RENEWAL.updateAndGet(this, before -> renewedAt | (before & SUSPECTED));
+        return true;
+    }
+
+    /**
+     * Returns whether a heartbeat has arrived since the node was suspected. Only a heartbeat can clear a suspicion
+     * (T1).
+     */
+    boolean wasRenewedSinceSuspected() {
+        return lastRenewal() != (suspectedRenewal & ~SUSPECTED);
+    }
+
+    /**
+     * Records that a heartbeat stream has closed. Does nothing if the lease has been renewed since the stream's last
+     * heartbeat, because such a renewal shows that the client has already reconnected.
      *
-     * @param beat when the last heartbeat arrived on that stream
+     * @param lastHeartbeat the time of the last heartbeat on the stream
      */
     @Override
-    public void streamBroke(long beat, long now) {
-        long last = beat & ~STATE;
-        if (lastBeat() == last) {
+    public void recordBrokenStream(long lastHeartbeat, long now) {
+        long last = lastHeartbeat & ~STATE_MASK;
+        if (lastRenewal() == last) {
             brokenStream = new BrokenStream(last, now);
         }
     }
 
-    /** Returns the broken stream if nothing was heard since; null: none. */
+    /**
+     * Returns information about the most recent closure of this session's heartbeat stream. Returns null if no stream
+     * has closed, or if the lease has been renewed since then.
+     */
     @Nullable
     BrokenStream brokenStream() {
         BrokenStream broken = brokenStream;
-        return broken != null && broken.beat() == lastBeat() ? broken : null;
+        return broken != null && broken.lastHeartbeat() == lastRenewal() ? broken : null;
     }
 }

@@ -11,104 +11,119 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides for the sweep what a lease's silence means for its node, given the {@link GatewayPauses}. A lease found
- * overdue is sealed with the same compare-and-set, so that no heartbeat can slip in between.
+ * Determines whether a node should be marked as suspected, become active again, expire, or be forgotten (removed from
+ * the node list). The decision is based on the time since the node's last heartbeat, excluding {@link GatewayPauses}. A
+ * lease is <em>overdue</em> once that time exceeds the node timeout. An overdue lease is <em>sealed</em>, which blocks
+ * renewals while its expiry is committed. Checking and sealing are one atomic step, so no heartbeat can renew the lease
+ * in between.
  */
 final class LeaseRules {
     private final GatewayPauses pauses;
     private final long timeout;
     private final long suspectAfter;
-    private final long shortestSilence;
+    private final long suspicionThreshold;
     private final long streamGrace;
     private final long failedRetention;
-    private final long nearlyOverdue;
+    private final long nearlyOverdueAfter;
 
     LeaseRules(Settings settings, GatewayPauses pauses) {
         this.pauses = pauses;
         this.timeout = settings.get(Setting.NODE_TIMEOUT).toNanos();
         this.suspectAfter = suspectAfter(settings).toNanos();
-        this.shortestSilence = Math.min(suspectAfter, timeout);
+        this.suspicionThreshold = Math.min(suspectAfter, timeout);
         this.streamGrace = settings.get(Setting.STREAM_GRACE).toNanos();
         this.failedRetention = settings.get(Setting.FAILED_RETENTION).toNanos();
-        // Nodes that fall silent at once are overdue within one interval of each other.
-        this.nearlyOverdue =
-                Math.max(timeout - settings.get(Setting.HEARTBEAT_INTERVAL).toNanos(), shortestSilence);
+        // Nodes that fail at the same time reach their timeouts within one heartbeat interval of each other. A mass
+        // failure must be detected before the first node expires, so count a node as unresponsive one interval before
+        // its timeout.
+        this.nearlyOverdueAfter =
+                Math.max(timeout - settings.get(Setting.HEARTBEAT_INTERVAL).toNanos(), suspicionThreshold);
     }
 
-    /** Returns the silence after which a node is suspected. */
+    /** Returns the time without heartbeats after which a node is suspected. */
     static Duration suspectAfter(Settings settings) {
         return settings.get(Setting.SUSPECT_AFTER)
                 .orElse(settings.get(Setting.HEARTBEAT_INTERVAL).multipliedBy(5).dividedBy(2));
     }
 
     /**
-     * Returns whether there is nothing to decide about a lease: it runs, or its node has failed not long ago. This takes
-     * no look at the node, which would be most of a sweep over a million.
+     * Returns whether the periodic scan of all leases can skip this lease. A lease can be skipped if its node is
+     * healthy, or if the node has failed but is not yet due to be removed from the node list. This fast path avoids
+     * looking up the node. With a million leases, those lookups would dominate the cost of the scan.
      *
-     * @param now the time when the sweep began
+     * @param now the time at which the scan began
      */
-    boolean isInOrder(Lease lease, long now) {
+    boolean canSkip(Lease lease, long now) {
         if (lease.hasEnded()) {
             return now - lease.endedAt() <= failedRetention;
         }
-        return now - lease.lastBeat() <= shortestSilence
+        return now - lease.lastRenewal() <= suspicionThreshold
                 && lease.isRunning()
                 && !lease.isSuspected()
                 && lease.brokenStream() == null;
     }
 
-    /** Returns whether a node is silent for longer than the node timeout and its lease still runs. */
+    /**
+     * Returns whether the last heartbeat is older than the node timeout, but the lease has not started to expire yet.
+     */
     boolean isOverdue(Lease lease) {
-        return lease.isRunning() && silence(lease) > timeout;
+        return lease.isRunning() && heartbeatAge(lease) > timeout;
     }
 
-    /** Returns whether a lease is overdue, or within a heartbeat interval of it. */
+    /** Returns whether a lease has exceeded the node timeout or will exceed it within one heartbeat interval. */
     boolean isNearlyOverdue(Lease lease) {
-        return !lease.hasEnded() && silence(lease) > nearlyOverdue;
+        return !lease.hasEnded() && heartbeatAge(lease) > nearlyOverdueAfter;
     }
 
-    /** Returns the nanoseconds of silence, without the gateway's pauses. */
-    long silence(Lease lease) {
-        return pauses.since(lease.lastBeat());
+    /** Returns the nanoseconds since the last heartbeat, excluding gateway pauses. */
+    long heartbeatAge(Lease lease) {
+        return pauses.since(lease.lastRenewal());
     }
 
-    /** Returns the verdict on a node. Seals the lease if it expires; the caller must then end or unseal it. */
-    Optional<LeaseVerdict> judge(Node node, Lease lease) {
+    /**
+     * Returns the status change that is due for a node, if any. If the node is to expire, this method seals its lease
+     * (blocks renewals). The caller must later end the lease if the expiry is committed, or unseal the lease if the
+     * commit fails.
+     */
+    Optional<LeaseVerdict> evaluate(Node node, Lease lease) {
         if (!node.isLive()) {
             return lease.hasEnded() && pauses.now() - lease.endedAt() > failedRetention
                     ? verdict(lease, Kind.FORGET)
                     : Optional.empty();
         }
-        if (lease.sealIf(beat -> pauses.since(beat) > timeout)) {
+        if (lease.sealIf(renewedAt -> pauses.since(renewedAt) > timeout)) {
             return verdict(lease, Kind.EXPIRE);
         }
-        return lease.isRunning() ? judgeRunning(node, lease) : Optional.empty();
+        return lease.isRunning() ? evaluateRunning(node, lease) : Optional.empty();
     }
 
-    /** Returns the verdict on an overdue lease that may not expire yet. */
-    Optional<LeaseVerdict> held(Node node, Lease lease) {
-        return node.status() == NodeStatus.ACTIVE ? suspicion(lease) : Optional.empty();
+    /**
+     * Evaluates a timed-out lease whose expiry is postponed because many nodes stopped responding at the same time
+     * (T5). An active node is marked as suspected instead of expiring.
+     */
+    Optional<LeaseVerdict> evaluatePostponed(Node node, Lease lease) {
+        return node.status() == NodeStatus.ACTIVE ? trySuspect(lease) : Optional.empty();
     }
 
-    private Optional<LeaseVerdict> judgeRunning(Node node, Lease lease) {
-        boolean isSilent = silence(lease) > suspectAfter;
+    private Optional<LeaseVerdict> evaluateRunning(Node node, Lease lease) {
+        boolean missedHeartbeats = heartbeatAge(lease) > suspectAfter;
         if (node.status() == NodeStatus.ACTIVE) {
-            return isSilent ? suspicion(lease) : afterBrokenStream(lease);
+            return missedHeartbeats ? trySuspect(lease) : evaluateBrokenStream(lease);
         }
-        return !isSilent && lease.wasHeardSinceSuspected() ? verdict(lease, Kind.RECOVER) : Optional.empty();
+        return !missedHeartbeats && lease.wasRenewedSinceSuspected() ? verdict(lease, Kind.RECOVER) : Optional.empty();
     }
 
-    private Optional<LeaseVerdict> suspicion(Lease lease) {
-        return lease.suspectIf(beat -> pauses.since(beat) > shortestSilence)
+    private Optional<LeaseVerdict> trySuspect(Lease lease) {
+        return lease.suspectIf(renewedAt -> pauses.since(renewedAt) > suspicionThreshold)
                 ? verdict(lease, Kind.SUSPECT)
                 : Optional.empty();
     }
 
-    private Optional<LeaseVerdict> afterBrokenStream(Lease lease) {
+    private Optional<LeaseVerdict> evaluateBrokenStream(Lease lease) {
         BrokenStream broken = lease.brokenStream();
         return broken != null
                         && pauses.since(broken.at()) > streamGrace
-                        && lease.suspectIf(beat -> beat == broken.beat())
+                        && lease.suspectIf(renewedAt -> renewedAt == broken.lastHeartbeat())
                 ? verdict(lease, Kind.SUSPECT)
                 : Optional.empty();
     }

@@ -5,8 +5,8 @@ import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.watchdog.CheckIn;
 import io.rollcall.server.watchdog.SharedTimer;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -16,21 +16,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks all leases periodically and submits the resulting changes to the writer: silent for a while, or stream broken
- * for longer than a grace period → suspected; heard from again → active; silent for longer than the node timeout →
- * failed; failed for long enough → forgotten.
+ * Periodically checks all leases and submits the resulting node status changes to the registry's writer thread. Each
+ * such check is called a sweep.
  *
- * <p>Why was my node marked failed? Because a sweep found it silent for longer than {@link Setting#NODE_TIMEOUT}, not
- * counting the gateway's own pauses ({@link GatewayPauses}).
+ * <p>A node is suspected when it misses heartbeats, or when its heartbeat stream closes and no heartbeat follows within
+ * a grace period. The node becomes active again with its next heartbeat. The node's lease expires, and the node is
+ * marked failed, when no heartbeat has arrived for longer than {@link Setting#NODE_TIMEOUT}, excluding the gateway's
+ * own pauses ({@link GatewayPauses}). A failed node is removed from the node list after
+ * {@link Setting#FAILED_RETENTION}.
  *
- * <p>Threads: a dedicated thread checks and seals overdue leases; the writer's thread decides and commits the verdicts,
- * which end those leases.
+ * <p>A dedicated thread checks the leases and seals those that have timed out. A sealed lease cannot be renewed while
+ * its expiry is being committed. The registry's writer thread then commits the status changes and ends the sealed
+ * leases.
  */
 public final class LeaseSweeper implements AutoCloseable {
-    private static final Duration LONGEST_PERIOD = Duration.ofSeconds(1);
-    private static final Duration SHORTEST_PERIOD = Duration.ofMillis(20);
+    private static final Duration MAX_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MIN_PERIOD = Duration.ofMillis(20);
 
-    /** An expiry is detected at most a twentieth of the timeout late. */
+    /**
+     * The number of sweeps (checks of all leases) per node timeout. With 20 sweeps, a timed-out lease goes undetected
+     * for at most 5% of the timeout.
+     */
     private static final int SWEEPS_PER_TIMEOUT = 20;
 
     private final Registry registry;
@@ -40,7 +46,7 @@ public final class LeaseSweeper implements AutoCloseable {
     private final LeaseRules rules;
     private final Clock clock;
     private final Map<NamespaceName, NamespaceSweep> sweeps = new ConcurrentHashMap<>();
-    private volatile boolean isOver;
+    private volatile boolean isClosed;
     private final SharedTimer executor = new SharedTimer("lease-sweeper");
 
     public LeaseSweeper(Registry registry, Leases leases, Settings settings, Ticker ticker, Clock clock) {
@@ -53,13 +59,16 @@ public final class LeaseSweeper implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Returns how long an expired lease may go unnoticed (T2). */
+    /**
+     * Returns the interval between two sweeps (checks of all leases). A timed-out lease can go undetected for at most
+     * this long (T2).
+     */
     public static Duration period(Duration nodeTimeout) {
-        Duration wanted = nodeTimeout.dividedBy(SWEEPS_PER_TIMEOUT);
-        if (wanted.compareTo(LONGEST_PERIOD) > 0) {
-            return LONGEST_PERIOD;
+        Duration period = nodeTimeout.dividedBy(SWEEPS_PER_TIMEOUT);
+        if (period.compareTo(MAX_PERIOD) > 0) {
+            return MAX_PERIOD;
         }
-        return wanted.compareTo(SHORTEST_PERIOD) < 0 ? SHORTEST_PERIOD : wanted;
+        return period.compareTo(MIN_PERIOD) < 0 ? MIN_PERIOD : period;
     }
 
     public void start() {
@@ -68,27 +77,29 @@ public final class LeaseSweeper implements AutoCloseable {
     }
 
     /**
-     * Sweeps without waiting for the timer, for a caller that has moved the clock. Any thread.
+     * Checks all leases immediately instead of waiting for the next period, for callers that have advanced the clock.
+     * May be called from any thread.
      *
-     * @return completes when the resulting changes are committed or have failed
+     * @return a future that completes when the resulting changes have been committed or have failed
      */
     public CompletableFuture<Void> sweepNow() {
         return CompletableFuture.runAsync(this::sweep, executor)
                 .thenComposeAsync(
                         swept -> CompletableFuture.allOf(sweeps.values().stream()
-                                .map(NamespaceSweep::settled)
+                                .map(NamespaceSweep::whenCommitted)
                                 .toArray(CompletableFuture<?>[]::new)),
                         executor);
     }
 
-    /** Returns the check-in of its thread. */
-    public CheckIn checkIn() {
-        return executor.checkIn();
+    /** Returns the sweeper thread's progress signal, which is used to detect that the thread has hung. */
+    public ThreadHeartbeat threadHeartbeat() {
+        return executor.heartbeat();
     }
 
     /**
-     * Checks every lease, one namespace after the other. Does nothing while the store cannot be written: no change
-     * could be committed, and a node that lost its lease could not register again, so that time counts as a pause (T4).
+     * Checks the leases of each namespace in turn. Does nothing while the store is unwritable, because no change could
+     * be committed and an expired node could not register again. The time until the store recovers counts as a gateway
+     * pause, and so does not count against any lease (T4).
      */
     void sweep() {
         if (!registry.storeHealth().isWritable()) {
@@ -102,29 +113,32 @@ public final class LeaseSweeper implements AutoCloseable {
 
     private NamespaceSweep sweepOf(NamespaceRegistry namespace) {
         return sweeps.computeIfAbsent(
-                namespace.name(), name -> new NamespaceSweep(namespace, leases, rules, clock, () -> isOver));
+                namespace.name(), name -> new NamespaceSweep(namespace, leases, rules, clock, () -> isClosed));
     }
 
     /**
-     * Returns whether a namespace has been served for longer than the node timeout, not counting the gateway's own
-     * pauses. Then each of its nodes has been heard from or would have expired, even if the registry began empty. Any
-     * thread.
+     * Returns whether this gateway has owned the namespace for longer than the node timeout, excluding gateway pauses.
+     * After that much time, every live node has contacted the gateway, so the node list is complete even if the
+     * registry started empty. May be called from any thread.
      */
-    public boolean hasHeardAll(NamespaceName namespace) {
-        Long began = leases.runningSince(namespace);
-        return began != null
-                && pauses.since(began) > settings.get(Setting.NODE_TIMEOUT).toNanos();
+    public boolean hasCompleteNodeList(NamespaceName namespace) {
+        Long promotedAt = leases.promotedAt(namespace);
+        return promotedAt != null
+                && pauses.since(promotedAt) > settings.get(Setting.NODE_TIMEOUT).toNanos();
     }
 
-    /** Returns what the console shows while a large part of a namespace is silent (T5). Any thread. */
-    public Optional<MassSilence> massSilence(NamespaceName namespace) {
-        return Optional.ofNullable(sweeps.get(namespace)).flatMap(NamespaceSweep::massSilence);
+    /**
+     * Returns the namespace's ongoing mass failure, if any, for display in the console. In a mass failure, many nodes
+     * stop sending heartbeats at the same time (T5). May be called from any thread.
+     */
+    public Optional<MassFailure> massFailure(NamespaceName namespace) {
+        return Optional.ofNullable(sweeps.get(namespace)).flatMap(NamespaceSweep::massFailure);
     }
 
-    /** Ends the sweeps, also those of which the registry has only a part yet. */
+    /** Stops sweeping. Status changes that have not yet been submitted to the registry's writer are discarded. */
     @Override
     public void close() {
-        isOver = true;
+        isClosed = true;
         executor.shutdownNow();
     }
 }

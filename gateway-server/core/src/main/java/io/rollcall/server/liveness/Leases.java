@@ -10,8 +10,8 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
-import io.rollcall.server.registry.Tenure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,151 +23,170 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of all listed nodes of the namespaces for which this gateway decides; a failed node's lease has ended.
+ * Holds the leases of all nodes, live or failed, in the namespaces that this gateway owns. As with etcd's lessor, a
+ * gateway tracks a namespace's leases only from the time it becomes the owner until it loses ownership. A failed node
+ * keeps its expired lease until the node is removed from the node list. For example:
  *
  * <pre>
- *   alpha → { 1 → last beat 81.2 s,  2 → last beat 12.0 s, ended 27.3 s,  3 → last beat 80.9 s }
- *   beta  → { 9 → last beat 79.9 s }
+ *   namespace   node   lease
+ *   alpha       1      renewed at 81.2 s
+ *   alpha       2      renewed at 12.0 s, expired at 27.3 s
+ *   beta        9      renewed at 79.9 s
  * </pre>
  *
- * <p>Threads: the writer adds and removes leases when changes are committed, before any caller is answered; heartbeats
- * and the sweep only look up. No lock is shared between nodes.
+ * <p>The registry's writer thread adds and removes leases as it commits changes, before any caller receives a reply.
+ * Heartbeats and the {@link LeaseSweeper} only read the maps, so heartbeats of different nodes never contend for a
+ * lock.
  */
 public final class Leases implements RegistryListener, LeaseKeeper {
     private final Ticker ticker;
     private final Map<NamespaceName, NamespaceLeases> namespaces = new ConcurrentHashMap<>();
-    private final DistantSilences distant;
+    private final RemoteHeartbeatAges remoteAges;
 
     public Leases(Ticker ticker) {
         this.ticker = ticker;
-        this.distant = new DistantSilences(ticker);
-    }
-
-    /** Returns what other gateways tell of the nodes that they hear. */
-    public DistantSilences distant() {
-        return distant;
+        this.remoteAges = new RemoteHeartbeatAges(ticker);
     }
 
     /**
-     * Gives every node of a namespace its full time after a restart, or after the namespace was not served for a while
-     * (T4), and the time for which another gateway may have heard it (T1).
+     * Returns the cache of heartbeat ages (the time since each node's last heartbeat) for namespaces that other
+     * gateways own. Those gateways report the values.
      */
-    @Override
-    public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
-        long now = ticker.nanos();
-        Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
-        long heardElsewhere = now + tenure.credit().toNanos();
-        state.nodes().values().forEach(node -> update(leases, node, heardElsewhere, now));
-        namespaces.put(namespace, new NamespaceLeases(leases, tenure, ticker, now));
+    public RemoteHeartbeatAges remoteAges() {
+        return remoteAges;
     }
 
-    /** Forgets them: another gateway has its own. */
+    /**
+     * Creates the leases of a namespace when this gateway becomes its owner. Each lease starts with the full timeout,
+     * so that gateway downtime does not count against the lease (T4). The previous owner may keep acknowledging
+     * heartbeats for a limited time after the takeover, so each lease is also extended by that time (T1).
+     */
     @Override
-    public void standsBy(NamespaceName namespace) {
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        long now = ticker.nanos();
+        Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
+        long extendedStart = now + ownership.credit().toNanos();
+        state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
+        namespaces.put(namespace, new NamespaceLeases(leases, ownership, ticker, now));
+    }
+
+    /** Discards the leases of a namespace when this gateway stops being its owner. The new owner creates new leases. */
+    @Override
+    public void demoted(NamespaceName namespace) {
         namespaces.remove(namespace);
     }
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-        NamespaceLeases running = namespaces.get(namespace);
-        if (running == null) {
-            return; // another gateway decides, or it is not served any more
+        NamespaceLeases owned = namespaces.get(namespace);
+        if (owned == null) {
+            return; // this gateway does not own the namespace, or no longer serves it
         }
-        Map<NodeId, Lease> leases = running.byNode();
+        Map<NodeId, Lease> leases = owned.byNode();
         long now = ticker.nanos();
         for (LogEntry entry : entries) {
             Change change = entry.change();
             if (change instanceof Change.NodeChanged changed) {
                 update(leases, changed.node(), now, now);
-            } else if (change instanceof Change.NodeGone gone) {
-                Optional.ofNullable(leases.remove(gone.node())).ifPresent(lease -> lease.end(now));
+            } else if (change instanceof Change.NodeRemoved removal) {
+                Optional.ofNullable(leases.remove(removal.node())).ifPresent(lease -> lease.end(now));
             }
         }
     }
 
-    /** @param heard the last beat of a lease that begins */
-    private static void update(Map<NodeId, Lease> leases, Node node, long heard, long now) {
+    /**
+     * Brings a node's lease up to date with the node's session and status, creating a lease if the session is new.
+     *
+     * @param renewedAt the initial renewal time, used only if a lease is created
+     */
+    private static void update(Map<NodeId, Lease> leases, Node node, long renewedAt, long now) {
         Lease lease = leases.get(node.id());
         if (lease == null || !lease.session().equals(node.session())) {
-            Lease fresh = new Lease(node.session(), heard);
+            Lease fresh = new Lease(node.session(), renewedAt);
             Optional.ofNullable(leases.put(node.id(), fresh)).ifPresent(replaced -> replaced.end(now));
             lease = fresh;
         }
-        lease.suspected(node.status() == NodeStatus.SUSPECTED);
+        lease.setSuspected(node.status() == NodeStatus.SUSPECTED);
         if (!node.isLive()) {
             lease.end(now);
         }
     }
 
     @Override
-    public CompletableFuture<Boolean> beat(NamespaceName namespace, NodeId node, long incarnationNumber) {
+    public CompletableFuture<Boolean> renew(NamespaceName namespace, NodeId node, long incarnationNumber) {
         NamespaceLeases leases = namespaces.get(namespace);
         return leases == null
-                ? CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere())
-                : leases.outcome(leases.find(node, incarnationNumber), ticker.nanos());
+                ? CompletableFuture.failedFuture(NamespaceRegistry.notOwner())
+                : leases.renewAsync(leases.find(node, incarnationNumber), ticker.nanos());
     }
 
-    /** Returns the leases of a namespace; null: another gateway decides for it. */
+    /** Returns the leases of a namespace, or null if this gateway is not its owner. */
     @Nullable
     NamespaceLeases find(NamespaceName namespace) {
         return namespaces.get(namespace);
     }
 
-    /** Returns when the leases of a namespace began, on the clock of the beats; null: they do not run here. */
+    /**
+     * Returns the {@link Ticker} time at which this gateway became the namespace's owner, or null if this gateway is
+     * not the owner.
+     */
     @Nullable
-    Long runningSince(NamespaceName namespace) {
-        NamespaceLeases running = namespaces.get(namespace);
-        return running == null ? null : running.since();
+    Long promotedAt(NamespaceName namespace) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned == null ? null : owned.promotedAt();
     }
 
-    /** Returns the current time on the clock of the beats. */
+    /** Returns the current {@link Ticker} time. */
     long now() {
         return ticker.nanos();
     }
 
     @Override
-    public Optional<Duration> silence(NamespaceName namespace, Session session) {
+    public Optional<Duration> timeSinceHeartbeat(NamespaceName namespace, Session session) {
         return Optional.ofNullable(namespaces.get(namespace))
-                .map(running -> running.byNode().get(session.node()))
+                .map(owned -> owned.byNode().get(session.node()))
                 .filter(lease -> lease.session().equals(session))
-                .map(lease -> Duration.ofNanos(lease.silence(ticker.nanos())));
+                .map(lease -> Duration.ofNanos(lease.heartbeatAge(ticker.nanos())));
     }
 
     @Override
     public Instant lastSeen(NamespaceName namespace, Node node, Instant now) {
-        NamespaceLeases running = namespaces.get(namespace);
-        Lease lease = running == null ? null : running.byNode().get(node.id());
+        NamespaceLeases owned = namespaces.get(namespace);
+        Lease lease = owned == null ? null : owned.byNode().get(node.id());
         if (lease != null && lease.session().equals(node.session())) {
-            return now.minusNanos(lease.silence(ticker.nanos()));
+            return now.minusNanos(lease.heartbeatAge(ticker.nanos()));
         }
-        Optional<Duration> silence = running == null ? distant.of(namespace, node.id()) : Optional.empty();
-        if (silence.isPresent() && node.isLive()) {
-            return now.minus(silence.get());
+        Optional<Duration> remoteAge = owned == null ? remoteAges.heartbeatAge(namespace, node.id()) : Optional.empty();
+        if (remoteAge.isPresent() && node.isLive()) {
+            return now.minus(remoteAge.get());
         }
         return node.status() == NodeStatus.ACTIVE ? now : node.statusSince();
     }
 
     /**
-     * Returns within how many milliseconds 99 of 100 live nodes of a namespace were last heard from; -1: there is none.
-     * Looks at all of its leases, which takes some milliseconds for 10,000 nodes.
+     * Returns the 99th percentile of the heartbeat ages (times since the last heartbeat) of a namespace's live nodes,
+     * in milliseconds. Returns -1 if there are no live nodes. Scans all leases of the namespace, which takes a few
+     * milliseconds for 10,000 nodes.
      */
-    public int silenceMillis99(NamespaceName namespace) {
+    public int heartbeatAgeP99Millis(NamespaceName namespace) {
         long now = ticker.nanos();
-        long[] silences = StreamSupport.stream(all(namespace).spliterator(), false)
+        long[] ages = StreamSupport.stream(all(namespace).spliterator(), false)
                 .filter(lease -> !lease.hasEnded())
-                .mapToLong(lease -> lease.silence(now))
+                .mapToLong(lease -> lease.heartbeatAge(now))
                 .sorted()
                 .toArray();
-        int quieter = silences.length / 100;
-        return silences.length == 0
+        int outliers = ages.length / 100;
+        return ages.length == 0
                 ? -1
-                : (int) Duration.ofNanos(silences[silences.length - 1 - quieter])
-                        .toMillis();
+                : (int) Duration.ofNanos(ages[ages.length - 1 - outliers]).toMillis();
     }
 
-    /** Returns the leases of a namespace that run here; leases may end or appear during iteration. */
+    /**
+     * Returns a live view of a namespace's leases, which is empty unless this gateway is the owner. Leases may change
+     * during iteration.
+     */
     Iterable<Lease> all(NamespaceName namespace) {
-        NamespaceLeases running = namespaces.get(namespace);
-        return running == null ? List.of() : running.byNode().values();
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned == null ? List.of() : owned.byNode().values();
     }
 }

@@ -2,51 +2,58 @@ package io.rollcall.server.liveness;
 
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.registry.Ownership;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of one namespace, while this gateway decides for it. Thread-safe.
+ * The leases of one namespace that this gateway owns. Thread-safe.
  *
- * @param byNode of all listed nodes
- * @param since when they began, on the clock of the beats
+ * @param byNode the lease of each node in the node list, including failed nodes
+ * @param promotedAt the {@link Ticker} time at which this gateway became the owner
  */
-record NamespaceLeases(Map<NodeId, Lease> byNode, Tenure tenure, Ticker ticker, long since) {
+record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, Ticker ticker, long promotedAt) {
 
-    /** Returns the lease of a heartbeat's session, running or not; null: no such session. */
+    /**
+     * Returns the lease of the given session, even if the lease is expiring or has ended, or null if the session is
+     * unknown.
+     */
     @Nullable
     Lease find(NodeId node, long incarnationNumber) {
         Lease lease = byNode.get(node);
-        return lease != null && lease.session().incarnation().isNamedBy(incarnationNumber) ? lease : null;
+        return lease != null && lease.session().incarnation().matches(incarnationNumber) ? lease : null;
     }
 
     /**
-     * Records a heartbeat, and returns whether it may be acknowledged at once. If not, {@link #outcome} tells what becomes
-     * of it.
+     * Tries to renew a lease without waiting. Returns true if the heartbeat can be acknowledged immediately. If this
+     * method returns false, call {@link #renewAsync} to obtain the outcome.
      *
-     * @param lease null: no such session
+     * @param lease the lease, or null if the session is unknown
      */
-    boolean counts(@Nullable Lease lease, long now) {
-        return lease != null && lease.beat(now) == Lease.Beat.COUNTS && tenure.covers(now);
+    boolean tryRenew(@Nullable Lease lease, long now) {
+        return lease != null && lease.renew(now) == Lease.RenewResult.RENEWED && ownership.covers(now);
     }
 
     /**
-     * Records a heartbeat and completes with whether it counts: at once, or when the outcome of an expiry is known. A
-     * session is reported as ended only if the store confirms that no other gateway decides, where it may go on.
+     * Renews a lease, waiting for the outcome of a pending expiry if necessary. Before reporting that a session has
+     * ended, this method confirms with the store that this gateway still owns the namespace. If another gateway had
+     * taken over, the session could still be alive at that gateway.
      *
-     * @param lease null: no such session
-     * @return fails with a {@link io.rollcall.server.failure.RefusedException} if another gateway may decide
+     * @param lease the lease, or null if the session is unknown
+     * @return a future that completes with whether the lease was renewed, or fails with a
+     *     {@link io.rollcall.server.error.RefusedException} if another gateway may be the owner
      */
-    CompletableFuture<Boolean> outcome(@Nullable Lease lease, long now) {
-        CompletableFuture<Boolean> counts = lease == null ? CompletableFuture.completedFuture(false) : lease.await(now);
-        return counts.thenCompose(it -> it ? acknowledged() : tenure.confirm().thenApply(confirmed -> false));
+    CompletableFuture<Boolean> renewAsync(@Nullable Lease lease, long now) {
+        CompletableFuture<Boolean> renewal =
+                lease == null ? CompletableFuture.completedFuture(false) : lease.renewAsync(now);
+        return renewal.thenCompose(
+                renewed -> renewed ? acknowledgeIfOwner() : ownership.confirm().thenApply(confirmed -> false));
     }
 
-    private CompletableFuture<Boolean> acknowledged() {
-        return tenure.covers(ticker.nanos())
+    private CompletableFuture<Boolean> acknowledgeIfOwner() {
+        return ownership.covers(ticker.nanos())
                 ? CompletableFuture.completedFuture(true)
-                : CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere());
+                : CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
     }
 }

@@ -1,10 +1,10 @@
 package io.rollcall.server.liveness;
 
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.SettleLeases;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,99 +17,124 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sweep of one namespace. When a large part of it falls silent at once, the network is more likely at fault than
- * the nodes: they are suspected, and expire a few per sweep, so that returning nodes keep their leases (T5).
+ * Checks the leases of one namespace and submits the resulting node status changes. Each periodic check is called a
+ * sweep. If many nodes of the namespace stop sending heartbeats at the same time (a mass failure), a network problem is
+ * more likely than a crash of all those nodes. The nodes are then marked as suspected and only a few expire per sweep,
+ * so that most keep their leases if the network recovers (T5). For example, in a namespace of 40 nodes:
  *
- * <pre>
- *   silent  4 of 40   each expires when its time is over
- *   silent 12 of 40   one expires a sweep ... until fewer than 5, or than 20 %, are silent
- * </pre>
+ * <ul>
+ *   <li>If 4 nodes are unresponsive, each expires at its timeout.
+ *   <li>If 12 nodes are unresponsive, only one expires per sweep. Normal expiry resumes once fewer than 5 nodes, or
+ *       less than 20% of the live nodes, are unresponsive.
+ * </ul>
  *
- * <p>Threads: only the sweeper's; any thread reads {@link #massSilence}.
+ * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} may be called from any thread.
  */
 final class NamespaceSweep {
     private static final Logger log = LoggerFactory.getLogger(NamespaceSweep.class);
 
-    /** Verdicts in one command, whose changes are one commit: other namespaces wait for no more at a time. */
-    static final int MOST_AT_ONCE = 64;
+    /**
+     * The maximum number of node status changes per commit. All namespaces share the registry's writer thread, so this
+     * limit bounds how long one sweep can delay other namespaces.
+     */
+    static final int MAX_BATCH_SIZE = 64;
 
     private final NamespaceRegistry namespace;
     private final Leases leases;
     private final LeaseRules rules;
     private final Clock clock;
-    private final BooleanSupplier isOver;
-    private volatile @Nullable MassSilence massSilence;
-    private CompletableFuture<?> settling = CompletableFuture.completedFuture(null);
+    private final BooleanSupplier isClosed;
+    private volatile @Nullable MassFailure massFailure;
+    private CompletableFuture<?> pendingCommit = CompletableFuture.completedFuture(null);
 
-    /** @param isOver whether the gateway stops; then the parts that are not submitted yet are not */
-    NamespaceSweep(NamespaceRegistry namespace, Leases leases, LeaseRules rules, Clock clock, BooleanSupplier isOver) {
+    /** @param isClosed whether the gateway is shutting down, in which case the remaining batches are not submitted */
+    NamespaceSweep(
+            NamespaceRegistry namespace, Leases leases, LeaseRules rules, Clock clock, BooleanSupplier isClosed) {
         this.namespace = namespace;
         this.leases = leases;
         this.rules = rules;
         this.clock = clock;
-        this.isOver = isOver;
+        this.isClosed = isClosed;
     }
 
-    /** What a sweep found about a node. The lease of one that expires is sealed until the verdict is settled. */
+    /**
+     * A node status change that is due, and the lease to which it applies. If the change is an expiry, the lease stays
+     * sealed (renewals are blocked) until the commit succeeds or fails.
+     */
     private record Finding(LeaseVerdict verdict, Lease lease) {
         boolean expires() {
             return verdict.kind() == LeaseVerdict.Kind.EXPIRE;
         }
 
-        /** Whether nothing was heard from a node that is to be suspected while the parts before were settled. */
-        boolean stillHolds() {
-            return verdict.kind() != LeaseVerdict.Kind.SUSPECT || !lease.wasHeardSinceSuspected();
+        /**
+         * Returns whether this status change should still be committed. A node must not be marked as suspected if it
+         * has sent a heartbeat since its lease was checked.
+         */
+        boolean isStillValid() {
+            return verdict.kind() != LeaseVerdict.Kind.SUSPECT || !lease.wasRenewedSinceSuspected();
         }
     }
 
-    /** A live node that is overdue. */
-    private record Overdue(Node node, Lease lease, long silence) {}
+    /** A node that is still listed as live although its last heartbeat is older than the node timeout. */
+    private record Overdue(Node node, Lease lease, long heartbeatAge) {}
 
-    Optional<MassSilence> massSilence() {
-        return Optional.ofNullable(massSilence);
+    Optional<MassFailure> massFailure() {
+        return Optional.ofNullable(massFailure);
     }
 
-    /** Completes when the last sweep's verdicts are committed or have failed. The sweep itself logs a failure. */
-    CompletableFuture<?> settled() {
-        return settling.handle((result, failure) -> true);
+    /**
+     * Returns a future that completes normally once the status changes from the last sweep have been committed or have
+     * failed.
+     */
+    CompletableFuture<?> whenCommitted() {
+        return pendingCommit.handle((result, failure) -> true);
     }
 
-    /** Checks every lease. Submits the verdicts to the writer without waiting. */
+    /** Checks every lease, and submits the resulting status changes to the registry without waiting for the commit. */
     void sweep() {
-        if (!settling.isDone()) {
-            return; // do not add load to a slow store
+        if (!pendingCommit.isDone()) {
+            return; // the previous sweep is still being committed, so do not add load to a slow store
         }
-        List<Finding> found = look(namespace.state());
-        if (!found.isEmpty()) {
-            settling = settle(found).whenComplete((settled, failure) -> {
+        List<Finding> findings = scan(namespace.state());
+        if (!findings.isEmpty()) {
+            pendingCommit = commitInBatches(findings).whenComplete((settled, failure) -> {
                 if (failure != null) {
-                    log.warn("{}: leases not settled, the next sweep tries again", namespace.name(), failure);
+                    log.warn(
+                            "{}: failed to commit lease changes; the next sweep will retry", namespace.name(), failure);
                 }
             });
         }
     }
 
-    /** Submits the verdicts in parts, each when the one before it is committed. A failure is the end of the rest. */
-    private CompletableFuture<?> settle(List<Finding> found) {
-        if (isOver.getAsBoolean()) {
-            release(found);
+    /**
+     * Submits the status changes in batches, each after the previous batch is committed. If a batch fails, the
+     * remaining batches are discarded.
+     */
+    private CompletableFuture<?> commitInBatches(List<Finding> findings) {
+        if (isClosed.getAsBoolean()) {
+            release(findings);
             return CompletableFuture.completedFuture(null);
         }
-        List<Finding> part = found.subList(0, Math.min(MOST_AT_ONCE, found.size()));
-        List<Finding> rest = found.subList(part.size(), found.size());
-        List<LeaseVerdict> verdicts =
-                part.stream().filter(Finding::stillHolds).map(Finding::verdict).toList();
+        List<Finding> batch = findings.subList(0, Math.min(MAX_BATCH_SIZE, findings.size()));
+        List<Finding> rest = findings.subList(batch.size(), findings.size());
+        List<LeaseVerdict> verdicts = batch.stream()
+                .filter(Finding::isStillValid)
+                .map(Finding::verdict)
+                .toList();
         CompletableFuture<Integer> committed = namespace
-                .submit(new SettleLeases(verdicts, clock.instant()))
-                .whenComplete((settled, failure) -> release(failure == null ? part : found));
-        return rest.isEmpty() ? committed : committed.thenCompose(settled -> settle(rest));
+                .submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))
+                .whenComplete((settled, failure) -> release(failure == null ? batch : findings));
+        return rest.isEmpty() ? committed : committed.thenCompose(settled -> commitInBatches(rest));
     }
 
     private void release(List<Finding> settled) {
         settled.stream().filter(Finding::expires).map(Finding::lease).forEach(this::release);
     }
 
-    /** Ends or unseals a sealed lease, according to the committed state. */
+    /**
+     * Cleans up after an attempt to expire a lease, during which renewals were blocked. If the session is still live in
+     * the registry, allows renewals again. If the session is no longer live, ends the lease.
+     */
     private void release(Lease lease) {
         if (namespace.state().live(lease.session()).isPresent()) {
             lease.unseal();
@@ -118,63 +143,68 @@ final class NamespaceSweep {
         }
     }
 
-    private List<Finding> look(NamespaceState state) {
-        List<Finding> found = new ArrayList<>();
+    private List<Finding> scan(NamespaceState state) {
+        List<Finding> findings = new ArrayList<>();
         List<Overdue> overdue = new ArrayList<>();
-        int silent = 0;
+        int unresponsive = 0;
         long now = leases.now();
         for (Lease lease : leases.all(namespace.name())) {
-            if (rules.isInOrder(lease, now)) {
+            if (rules.canSkip(lease, now)) {
                 continue;
             }
             if (lease.isSealed()) {
-                release(lease); // no commit is pending: the check that sealed it has failed
+                // The lease is still sealed (renewals are blocked) although no expiry is being committed. An earlier
+                // sweep must have failed after sealing the lease.
+                release(lease);
             }
             Node node = state.node(lease.session().node()).orElse(null);
             if (node == null || !node.session().equals(lease.session())) {
                 continue;
             }
-            silent += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
+            unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
             if (node.isLive() && rules.isOverdue(lease)) {
-                overdue.add(new Overdue(node, lease, rules.silence(lease)));
+                overdue.add(new Overdue(node, lease, rules.heartbeatAge(lease)));
             } else {
-                rules.judge(node, lease).ifPresent(verdict -> found.add(new Finding(verdict, lease)));
+                rules.evaluate(node, lease).ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
             }
         }
-        note(silent, state.liveCount(), overdue.size());
-        expire(overdue, massSilence == null ? overdue.size() : MassSilence.rate(state.liveCount()), found);
-        return found;
+        updateMassFailure(unresponsive, state.liveCount(), overdue.size());
+        expire(overdue, massFailure == null ? overdue.size() : MassFailure.expiryLimit(state.liveCount()), findings);
+        return findings;
     }
 
-    private void expire(List<Overdue> overdue, int most, List<Finding> found) {
-        overdue.sort(Comparator.comparingLong(Overdue::silence).reversed());
+    private void expire(List<Overdue> overdue, int limit, List<Finding> findings) {
+        overdue.sort(Comparator.comparingLong(Overdue::heartbeatAge).reversed());
         for (int i = 0; i < overdue.size(); i++) {
-            Overdue it = overdue.get(i);
-            (i < most ? rules.judge(it.node(), it.lease()) : rules.held(it.node(), it.lease()))
-                    .ifPresent(verdict -> found.add(new Finding(verdict, it.lease())));
+            Overdue candidate = overdue.get(i);
+            (i < limit
+                            ? rules.evaluate(candidate.node(), candidate.lease())
+                            : rules.evaluatePostponed(candidate.node(), candidate.lease()))
+                    .ifPresent(verdict -> findings.add(new Finding(verdict, candidate.lease())));
         }
     }
 
-    private void note(int silent, int live, int overdue) {
-        MassSilence known = massSilence;
-        boolean isLarge = MassSilence.isLargePart(silent, live);
-        if (known != null && isLarge) {
-            massSilence = known.with(silent, live, overdue);
-        } else if (known != null) {
-            massSilence = null;
+    private void updateMassFailure(int unresponsive, int live, int overdue) {
+        MassFailure current = massFailure;
+        boolean meetsThreshold = MassFailure.meetsThreshold(unresponsive, live);
+        if (current != null && meetsThreshold) {
+            massFailure = current.updated(unresponsive, live, overdue);
+        } else if (current != null) {
+            massFailure = null;
             log.info(
-                    "{}: the mass silence is over, {} of {} nodes are still silent; nodes expire as usual",
+                    "{}: the mass failure is over, with {} of {} nodes still unresponsive; normal expiry resumes",
                     namespace.name(),
-                    silent,
+                    unresponsive,
                     live);
-        } else if (isLarge && overdue > 0) {
-            massSilence = new MassSilence(clock.instant(), silent, live, overdue);
+        } else if (meetsThreshold && overdue > 0) {
+            massFailure = new MassFailure(clock.instant(), unresponsive, live, overdue);
             log.warn(
-                    "{}: {} of {} nodes fell silent at once; they are suspected, and expire {} a sweep",
+                    "{}: {} of {} nodes stopped sending heartbeats at the same time; they are marked as suspected,"
+                            + " and at most {} will expire in each periodic lease check",
                     namespace.name(),
-                    silent,
+                    unresponsive,
                     live,
-                    MassSilence.rate(live));
+                    MassFailure.expiryLimit(live));
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.rollcall.server.liveness;
 
-/** The monotonic clock: nanoseconds since some fixed instant. Setting the wall clock does not move it (T3). */
+/**
+ * A monotonic clock that returns nanoseconds since an arbitrary origin. Changes to the wall clock do not affect it
+ * (T3).
+ */
 @FunctionalInterface
 public interface Ticker {
     long nanos();

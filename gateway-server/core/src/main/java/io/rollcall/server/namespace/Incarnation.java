@@ -3,27 +3,32 @@ package io.rollcall.server.namespace;
 import java.math.BigInteger;
 
 /**
- * One registration session of a node, from a register call until it ends by expiry, removal or replacement.
+ * Identifies one session of a node, from its registration until it expires, is removed or is replaced.
  *
- * @param number chosen by the client, never 0; or by the gateway if the client chose none. Its 64 bits are those of the
- *     wire's {@code fixed64}: print it by {@link #unsigned}
- * @param implicit whether the client chose none: then it lasts as long as the node stays registered
+ * @param number a non-zero number chosen by the client, or by the gateway if the client sent none. The protocol defines
+ *     it as an unsigned 64-bit value ({@code fixed64}), so use {@link #unsigned} to print it
+ * @param implicit true if the client sent no incarnation number and the gateway chose one. In that case, later requests
+ *     from the node that carry no incarnation number are treated as part of this session, as long as the node stays
+ *     registered
  */
 public record Incarnation(long number, boolean implicit) {
 
     public Incarnation {
         if (number == 0) {
-            throw new IllegalArgumentException("expected a number other than 0");
+            throw new IllegalArgumentException("an incarnation number must not be 0");
         }
     }
 
-    /** Returns an incarnation's number as clients print it: 0 to 2^64 - 1. */
+    /** Returns an incarnation number as an unsigned value (0 to 2^64 - 1), which is how clients print it. */
     public static Number unsigned(long number) {
         return number >= 0 ? (Number) number : new BigInteger(Long.toUnsignedString(number));
     }
 
-    /** Returns whether a request with this {@code number}, or 0 for none, is from this session. */
-    public boolean isNamedBy(long number) {
+    /**
+     * Returns whether a request that carries the given incarnation number belongs to this session. Pass 0 if the
+     * request carries no number.
+     */
+    public boolean matches(long number) {
         return number == 0 ? implicit : !implicit && number == this.number;
     }
 }

@@ -1,14 +1,14 @@
 package io.rollcall.server.namespace;
 
-/** A node's number within its namespace: 1 to 2147483647. */
+/** The id of a node within its namespace, from 1 to 2147483647. */
 public record NodeId(int value) implements Comparable<NodeId> {
-    /** The valid range, for error messages. */
-    public static final String RANGE = "1.." + Integer.MAX_VALUE;
+    /** The range of valid node ids, formatted for use in error messages. */
+    public static final String RANGE = "1 to " + Integer.MAX_VALUE;
 
-    /** @throws IllegalArgumentException if it is out of range */
+    /** @throws IllegalArgumentException if the value is out of range */
     public NodeId {
         if (value < 1) {
-            throw new IllegalArgumentException("expected " + RANGE);
+            throw new IllegalArgumentException("expected a number from " + RANGE);
         }
     }
 
@@ -17,9 +17,9 @@ public record NodeId(int value) implements Comparable<NodeId> {
     }
 
     /**
-     * Parses a canonical decimal: no sign, no leading zero.
+     * Parses a decimal number in canonical form, that is, without a sign or leading zeros.
      *
-     * @throws IllegalArgumentException if it is not canonical or out of range
+     * @throws IllegalArgumentException if the number is not in canonical form or is out of range
      */
     public static NodeId parse(String decimal) {
         try {
@@ -28,9 +28,9 @@ public record NodeId(int value) implements Comparable<NodeId> {
                 return id;
             }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("expected a decimal number in " + RANGE, e);
+            throw new IllegalArgumentException("expected a decimal number from " + RANGE, e);
         }
-        throw new IllegalArgumentException("expected canonical decimal");
+        throw new IllegalArgumentException("expected a decimal number without a sign or leading zeros");
     }
 
     @Override

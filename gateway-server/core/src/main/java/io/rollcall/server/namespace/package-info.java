@@ -1,4 +1,4 @@
-/** Tenants and the names within them. */
+/** Value types that identify namespaces (tenants), nodes and sessions. */
 @NullMarked
 package io.rollcall.server.namespace;
 

@@ -7,33 +7,37 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas of every namespace, replaceable while the gateway runs. {@code admission} enforces the rates and what calls
- * hold, {@code registry} the number of nodes and their metadata. Thread-safe.
+ * Holds the quotas of every namespace, which can be changed at runtime. The {@code admission} package enforces the
+ * limits on rates and calls, and the {@code registry} package enforces the limits on nodes and metadata. Thread-safe.
+ *
+ * <p>An administrator can override a namespace's configured quotas. The resulting values are called the effective
+ * quotas. For example:
  *
  * <pre>
- *   configured   alpha: nodes 10000, reads 500, …
- *   overrides    alpha: nodes 500                    what administrators have changed
- *   in force     alpha: nodes 500, reads 500, …
+ *                quota-nodes   quota-read-rate
+ *   configured   10000         500
+ *   override     200           none
+ *   effective    200           500
  * </pre>
  */
 public final class NamespaceQuotas {
-    /** What replaces configured quotas. Thread-safe. */
+    /** Supplies the overrides that take precedence over the configured quotas. Implementations must be thread-safe. */
     @FunctionalInterface
     public interface Overrides {
-        /** Returns the quotas of a namespace with its overrides. */
-        Settings over(NamespaceName namespace, Settings configured);
+        /** Returns the configured quotas with the namespace's overrides applied. */
+        Settings apply(NamespaceName namespace, Settings configured);
     }
 
     private final Overrides overrides;
     private volatile Map<NamespaceName, Settings> configured;
-    private volatile Map<NamespaceName, Settings> inForce = Map.of();
+    private volatile Map<NamespaceName, Settings> effective = Map.of();
 
-    /** Without overrides. */
+    /** Creates an instance without overrides. */
     public NamespaceQuotas(Map<NamespaceName, Settings> configured) {
         this(configured, (namespace, quotas) -> quotas);
     }
 
-    /** @param overrides whose owner calls {@link #refresh} after each change */
+    /** @param overrides the source of overrides; {@link #refresh} must be called whenever they change */
     public NamespaceQuotas(Map<NamespaceName, Settings> configured, Overrides overrides) {
         this.configured = Map.copyOf(configured);
         this.overrides = overrides;
@@ -41,8 +45,8 @@ public final class NamespaceQuotas {
     }
 
     /**
-     * Applies a changed configuration from the next call on. A missing namespace keeps its quotas, since one of its
-     * calls may be in flight.
+     * Replaces the configured quotas. The new values apply to subsequent gRPC calls. A namespace that is missing from
+     * {@code newQuotas} keeps its previous quotas, because its clients may still have calls in flight.
      */
     public synchronized void replace(Map<NamespaceName, Settings> newQuotas) {
         Map<NamespaceName, Settings> all = new HashMap<>(configured);
@@ -51,29 +55,31 @@ public final class NamespaceQuotas {
         refresh();
     }
 
-    /** Applies changed overrides from the next call on. */
+    /**
+     * Recomputes every namespace's effective quotas from the current overrides. Subsequent gRPC calls use the result.
+     */
     public synchronized void refresh() {
         Map<NamespaceName, Settings> all = new HashMap<>();
-        configured.forEach((namespace, quotas) -> all.put(namespace, overrides.over(namespace, quotas)));
-        inForce = Map.copyOf(all);
+        configured.forEach((namespace, quotas) -> all.put(namespace, overrides.apply(namespace, quotas)));
+        effective = Map.copyOf(all);
     }
 
-    /** Returns whether the namespace is or was configured since the start. */
+    /** Returns whether the namespace has been configured at any time since the gateway started. */
     public boolean isKnown(NamespaceName namespace) {
         return configured.containsKey(namespace);
     }
 
     /**
-     * Returns the quotas in force.
+     * Returns the effective quotas, including overrides.
      *
      * @throws IllegalArgumentException if the namespace is unknown
      */
     public Settings of(NamespaceName namespace) {
-        return require(inForce.get(namespace), namespace);
+        return require(effective.get(namespace), namespace);
     }
 
     /**
-     * Returns the configured quotas.
+     * Returns the quotas from the configuration, without overrides.
      *
      * @throws IllegalArgumentException if the namespace is unknown
      */
@@ -83,7 +89,7 @@ public final class NamespaceQuotas {
 
     private static Settings require(@Nullable Settings found, NamespaceName namespace) {
         if (found == null) {
-            throw new IllegalArgumentException("no quotas for " + namespace);
+            throw new IllegalArgumentException("cannot look up quotas: unknown namespace " + namespace);
         }
         return found;
     }

@@ -1,4 +1,6 @@
-/** The share of the gateway's resources each namespace may use, and the memory this needs. */
+/**
+ * Per-namespace quotas on the gateway's resources, and an estimate of the memory needed if all quotas are fully used.
+ */
 @NullMarked
 package io.rollcall.server.quota;
 

@@ -4,44 +4,48 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The audit record of changes. A change is recorded before it is committed, so that none happens unrecorded; a later
- * failure is recorded too. Called only by the registry's writer.
+ * Writes registry changes to the audit log. A change is logged before it is committed, so that no change can take
+ * effect without an audit entry. If the commit then fails, the failure is logged too. Only the registry writer calls
+ * these methods.
  */
 public interface AuditSink {
-    /** Keeps no record. */
+    /** A sink that discards everything. */
     AuditSink NONE = new AuditSink() {
         @Override
-        public void intend(List<CommandOutcome> outcomes) {}
+        public void recordIntent(List<CommandOutcome> outcomes) {}
 
         @Override
         public void retract() {}
 
         @Override
-        public void refused(CommandOutcome outcome) {}
+        public void recordRefusal(CommandOutcome outcome) {}
 
         @Override
         public void probe() {}
     };
 
     /**
-     * Records what is about to be committed, and returns once the record is durable, or will be with the commit (see
-     * {@link AuditEnd}).
+     * Logs the changes that are about to be committed. When this method returns, the audit entries are either on disk
+     * or will be saved by the store as part of the commit (see {@link AuditEnd}).
      *
-     * @param outcomes each with at least one change
-     * @throws IOException if it cannot be made durable; nothing is committed then
+     * @param outcomes the outcomes of the commands to commit; each outcome contains at least one change
+     * @throws IOException if the entries cannot be made durable, in which case nothing is committed
      */
-    void intend(List<CommandOutcome> outcomes) throws IOException;
-
-    /** Records that the last intended batch was not committed. Does not throw. */
-    void retract();
-
-    /** Records a command that was refused and changed nothing. Does not wait, and does not throw. */
-    void refused(CommandOutcome outcome);
+    void recordIntent(List<CommandOutcome> outcomes) throws IOException;
 
     /**
-     * Checks whether a record could be written.
+     * Adds an audit entry stating that the commit failed. The entry refers to the changes that were most recently
+     * passed to {@link #recordIntent}. Does not throw.
+     */
+    void retract();
+
+    /** Logs a command that was refused and changed nothing. Does not block or throw. */
+    void recordRefusal(CommandOutcome outcome);
+
+    /**
+     * Checks that the audit log is writable.
      *
-     * @throws IOException if not; the message says why
+     * @throws IOException if it is not writable; the message gives the reason
      */
     void probe() throws IOException;
 }

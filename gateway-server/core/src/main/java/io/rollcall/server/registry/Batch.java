@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is committed at once: decided commands, those of one namespace in their order. Used by the writer's thread. */
+/**
+ * A group of commands whose changes have been computed and will be committed to the store atomically. Commands of the
+ * same namespace keep their order. Used only by the writer thread.
+ */
 final class Batch {
     private static final Logger log = LoggerFactory.getLogger(Batch.class);
 
@@ -24,7 +27,7 @@ final class Batch {
         this.limits = limits;
     }
 
-    /** The changes of one namespace. */
+    /** The changes that this batch makes to one namespace. */
     private static final class Part {
         private final NamespaceRegistry namespace;
         private final List<LogEntry> entries = new ArrayList<>();
@@ -37,37 +40,39 @@ final class Batch {
     }
 
     /**
-     * Distributes decisions among as few commits as fit.
+     * Packs the commands' changes into as few batches as possible, without exceeding the store's size limits for one
+     * commit.
      *
-     * @param decisions namespace after namespace
+     * @param decisions the computed changes and reply of each command, grouped by namespace
      */
     static List<Batch> pack(List<Decision> decisions, Limits limits) {
         List<Batch> batches = new ArrayList<>();
-        Batch open = new Batch(limits);
-        batches.add(open);
+        Batch current = new Batch(limits);
+        batches.add(current);
         for (Decision decision : decisions) {
-            for (Decision part : decision.within(limits)) {
-                if (!open.hasRoomFor(part)) {
-                    open = new Batch(limits);
-                    batches.add(open);
+            for (Decision part : decision.splitToFit(limits)) {
+                if (!current.hasCapacityFor(part)) {
+                    current = new Batch(limits);
+                    batches.add(current);
                 }
-                open.add(part);
+                current.add(part);
             }
         }
         return batches;
     }
 
-    private boolean hasRoomFor(Decision decision) {
-        int more = decision.rows() + (isOfLastPart(decision) ? 0 : 1);
-        return parts.isEmpty() || (rows <= limits.rows() - more && bytes <= limits.bytes() - decision.bytes());
+    private boolean hasCapacityFor(Decision decision) {
+        int additionalRows = decision.rows() + (belongsToLastPart(decision) ? 0 : 1);
+        return parts.isEmpty()
+                || (rows <= limits.rows() - additionalRows && bytes <= limits.bytes() - decision.bytes());
     }
 
-    private boolean isOfLastPart(Decision decision) {
+    private boolean belongsToLastPart(Decision decision) {
         return !parts.isEmpty() && parts.get(parts.size() - 1).namespace == decision.namespace();
     }
 
     private void add(Decision decision) {
-        if (!isOfLastPart(decision)) {
+        if (!belongsToLastPart(decision)) {
             parts.add(new Part(decision.namespace(), decision.before()));
             rows++;
         }
@@ -79,7 +84,7 @@ final class Batch {
         bytes += decision.bytes();
     }
 
-    /** Returns what is to be committed; empty: nothing. */
+    /** Returns the changes to commit, or an empty list if there are none. */
     List<NamespaceChanges> changes() {
         return parts.stream()
                 .filter(part -> !part.entries.isEmpty())
@@ -87,67 +92,78 @@ final class Batch {
                 .toList();
     }
 
-    /** Returns the outcomes with changes, for the audit log. */
+    /** Returns the outcomes of the commands that changed something, for the audit log. */
     List<CommandOutcome> outcomes() {
-        return told(true);
+        return selectOutcomes(true);
     }
 
-    /** Returns the outcomes without changes: commands that were refused. */
-    List<CommandOutcome> objections() {
-        return told(false);
+    /** Returns the outcomes of the commands that were refused and changed nothing. */
+    List<CommandOutcome> rejections() {
+        return selectOutcomes(false);
     }
 
-    private List<CommandOutcome> told(boolean withChanges) {
+    private List<CommandOutcome> selectOutcomes(boolean withChanges) {
         return decisions.stream()
                 .flatMap(decision -> decision.outcome().stream())
                 .filter(outcome -> outcome.entries().isEmpty() != withChanges)
                 .toList();
     }
 
-    /** Makes the changes visible, and tells the listeners. */
+    /** Makes the changes visible to readers and notifies the listeners. */
     void apply(List<RegistryListener> listeners) {
         for (Part part : parts) {
-            // Otherwise the store has told of this commit before its outcome was known here.
+            // Skip changes that are already applied. A store that is shared by several gateways sends a notification
+            // for every commit, including this gateway's own. The changes may have been applied from that notification
+            // before the writer learned that its commit succeeded.
             if (part.after.revision() > part.namespace.state().revision()) {
                 part.namespace.publish(part.after);
-                listeners.forEach(listener -> tell(listener, part));
-                part.namespace.answerAwaited();
+                listeners.forEach(listener -> notifyListener(listener, part));
+                part.namespace.completeWaiters();
             }
         }
     }
 
-    private static void tell(RegistryListener listener, Part part) {
+    private static void notifyListener(RegistryListener listener, Part part) {
         try {
             listener.committed(part.namespace.name(), part.after, part.entries);
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            // The commit stands, so the callers must still get their replies.
-            log.error("a listener failed on {}", part.namespace.name(), e);
+            OutOfMemory.exitIfOutOfMemory(e);
+            // Log the error instead of rethrowing it: the commit has taken effect, so the callers must get their
+            // replies.
+            log.error("a registry listener failed for namespace {}", part.namespace.name(), e);
         }
     }
 
-    /** Answers the callers: at once after a commit, which proves that no other gateway has changed its namespaces. */
-    void answer() {
-        Set<NamespaceRegistry> proven = parts.stream()
+    /**
+     * Sends the reply of each command. If this batch committed changes to the command's namespace, the reply is sent
+     * immediately, because the successful commit proves that this gateway still owned the namespace. If the batch
+     * committed nothing to that namespace, the reply is sent only after this gateway has confirmed that it is still the
+     * owner.
+     */
+    void reply() {
+        Set<NamespaceRegistry> committedNamespaces = parts.stream()
                 .filter(part -> !part.entries.isEmpty())
                 .map(part -> part.namespace)
                 .collect(Collectors.toSet());
         for (Decision decision : decisions) {
-            if (proven.contains(decision.namespace())) {
-                decision.answer().run();
+            if (committedNamespaces.contains(decision.namespace())) {
+                decision.responder().run();
             } else {
-                decision.namespace().onceConfirmed(decision.answer(), decision::fail);
+                decision.namespace().replyIfStillOwner(decision.responder(), decision::fail);
             }
         }
     }
 
-    /** Fails the commands that have no answer yet. */
-    void fail(Throwable why) {
-        decisions.forEach(decision -> decision.fail(why));
+    /** Fails all commands that have not been completed yet. */
+    void fail(Throwable cause) {
+        decisions.forEach(decision -> decision.fail(cause));
     }
 
-    /** Does the same for those of callers. The gateway's own wait until the outcome is known. */
-    void failCallers(Throwable why) {
-        decisions.stream().filter(decision -> !decision.isOfTheGateway()).forEach(decision -> decision.fail(why));
+    /**
+     * Fails the commands that came from clients. The gateway's internal commands, such as lease expiries, stay pending
+     * until it is known whether the commit succeeded.
+     */
+    void failCallers(Throwable cause) {
+        decisions.stream().filter(decision -> !decision.isInternal()).forEach(decision -> decision.fail(cause));
     }
 }

@@ -4,59 +4,68 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Maps each revision of a namespace to the gateway start that made it. An immutable value. A registry restored to an
- * earlier state assigns the same revisions again; the branch distinguishes them from the lost ones.
+ * Records the branch on which each revision of a namespace was created. Branches are similar to PostgreSQL timelines: a
+ * new branch begins each time a gateway starts or takes over the namespace. A registry that is restored to an earlier
+ * state reuses revision numbers, and the branch distinguishes the new revisions from the lost ones. Immutable.
+ *
+ * <p>The following example has four branches, whose numbers in hexadecimal are 7a, 1c, e0 and 44:
  *
  * <pre>
- *   started 3 times     [ 7a from 1 | 1c from 58 | e0 from 91 ]
- *   restored at 70      [ 7a from 1 | 1c from 58 | 44 from 71 ]      95 of e0 and 85 of 1c are on none of these
+ *   after three gateway starts:       7a has revisions 1-57, 1c has 58-90, e0 has 91 and later
+ *   after a restore to revision 70:   7a has revisions 1-57, 1c has 58-70, 44 has 71 and later
  * </pre>
  *
- * A start without changes makes no branch. Branches that ended before the oldest held revision are dropped.
+ * <p>The restore loses revisions 71 to 90 of branch 1c, and all of branch e0.
  *
- * @param oldestFirst each extends from its first revision to the next branch's
- * @param current the branch of future changes; 0: none
+ * <p>A branch is recorded only when its first change is made. A branch is dropped when all of its revisions are older
+ * than the retained change history.
+ *
+ * @param oldestFirst the branches, each of which extends from its first revision to the start of the next branch
+ * @param current the branch that future changes will belong to, or 0 if none is set
  */
 public record Branches(List<Branch> oldestFirst, long current) {
     public Branches {
         oldestFirst = List.copyOf(oldestFirst);
     }
 
-    /** @param first the first revision under it */
+    /** @param first the first revision on this branch */
     public record Branch(long number, long first) {}
 
     static Branches none() {
         return new Branches(List.of(), 0);
     }
 
-    /** Returns stored branches. */
+    /** Creates an instance from branches that were loaded from the store. */
     public static Branches of(List<Branch> oldestFirst) {
         return new Branches(oldestFirst, 0);
     }
 
-    /** Sets the branch of future changes, when the gateway starts. */
+    /** Returns a copy in which future changes belong to the given branch. Called when the gateway starts. */
     Branches startedAs(long number) {
         return new Branches(oldestFirst, number);
     }
 
-    /** Returns the branches including the next revision. */
+    /**
+     * Returns the branches updated for a newly created {@code revision}. If that revision is the first on the current
+     * branch, the current branch is added to the list, and branches older than the retained change history are dropped.
+     */
     Branches with(long revision) {
         int last = oldestFirst.size() - 1;
         if (current == 0 || (last >= 0 && oldestFirst.get(last).number() == current)) {
             return this;
         }
-        List<Branch> kept = new ArrayList<>();
+        List<Branch> retained = new ArrayList<>();
         for (int i = 0; i <= last; i++) {
             long next = i < last ? oldestFirst.get(i + 1).first() : revision;
-            if (next > revision - RegistryStore.HELD_ENTRIES) {
-                kept.add(oldestFirst.get(i));
+            if (next > revision - RegistryStore.RETAINED_ENTRIES) {
+                retained.add(oldestFirst.get(i));
             }
         }
-        kept.add(new Branch(current, revision));
-        return new Branches(kept, current);
+        retained.add(new Branch(current, revision));
+        return new Branches(retained, current);
     }
 
-    /** Returns the branch of a past revision; 0: unknown. */
+    /** Returns the number of the branch on which a revision was created, or 0 if that branch is unknown. */
     long of(long revision) {
         for (int i = oldestFirst.size() - 1; i >= 0; i--) {
             if (oldestFirst.get(i).first() <= revision) {
@@ -66,7 +75,7 @@ public record Branches(List<Branch> oldestFirst, long current) {
         return revision == 0 ? current : 0;
     }
 
-    /** Returns whether this branch contains the revision. Revision 0, of an empty namespace, is on every branch. */
+    /** Returns whether the given branch contains the revision. Revision 0 (an empty namespace) is on every branch. */
     boolean has(long number, long revision) {
         if (revision == 0) {
             return true;

@@ -4,7 +4,10 @@ import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NodeId;
 import java.util.Optional;
 
-/** One change of a namespace: exactly one revision. Applying it to the previous state gives the next state. */
+/**
+ * A single change to a namespace. Each change increments the namespace's revision by one. Applying a change to the
+ * previous state yields the next state.
+ */
 public sealed interface Change {
 
     /** Returns the namespace's revision after this change. */
@@ -12,7 +15,7 @@ public sealed interface Change {
 
     NamespaceState applyTo(NamespaceState before);
 
-    /** Returns how a live session ended, if this change ended one. */
+    /** If this change ended a node's session, returns which session ended and why. Otherwise returns empty. */
     default Optional<SessionEnd> ended() {
         return Optional.empty();
     }
@@ -20,7 +23,7 @@ public sealed interface Change {
     /**
      * A node registered, or its status or details changed.
      *
-     * @param ended how the previous session ended, if this change ended one
+     * @param ended how the node's previous session ended, or empty if this change ended no session
      */
     record NodeChanged(Node node, Optional<SessionEnd> ended) implements Change {
         @Override
@@ -37,11 +40,11 @@ public sealed interface Change {
     }
 
     /**
-     * A node is no longer listed.
+     * A node was removed from the node list.
      *
-     * @param ended how its session ended, unless it had already ended
+     * @param ended how the node's session ended, or empty if the session had already ended before the removal
      */
-    record NodeGone(long revision, NodeId node, Optional<SessionEnd> ended) implements Change {
+    record NodeRemoved(long revision, NodeId node, Optional<SessionEnd> ended) implements Change {
         @Override
         public NamespaceState applyTo(NamespaceState before) {
             NamespaceState after = before.without(node, revision);
@@ -50,7 +53,10 @@ public sealed interface Change {
         }
     }
 
-    /** A new leader, the loss of the leader, a newer term or a conflict. */
+    /**
+     * The namespace's leader state changed: a new leader was recorded, the leader's session ended, the term increased,
+     * or two leaders were reported for the same term.
+     */
     record LeaderChanged(long revision, LeaderRegister leader) implements Change {
         @Override
         public NamespaceState applyTo(NamespaceState before) {
@@ -58,7 +64,7 @@ public sealed interface Change {
         }
     }
 
-    /** The founding of the cluster was granted, transferred or confirmed. */
+    /** The bootstrap grant (the permission to create the cluster) was issued, transferred, confirmed or reset. */
     record BootstrapChanged(long revision, Bootstrap bootstrap) implements Change {
         @Override
         public NamespaceState applyTo(NamespaceState before) {

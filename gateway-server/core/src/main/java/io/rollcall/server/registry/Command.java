@@ -11,39 +11,47 @@ import java.util.Optional;
 public interface Command<R> {
 
     /**
-     * Decides the command: a pure function of the draft's state, without I/O and clock, so that it can be run again.
-     * Changes go into the draft.
+     * Computes the command's changes, adds them to the draft (the collection of uncommitted changes), and returns the
+     * reply. This method must be a pure function of the draft's state, with no I/O or clock access, so that it can
+     * safely be run more than once.
      *
-     * @throws io.rollcall.server.failure.RefusedException if it is refused; the draft is then discarded
+     * @throws io.rollcall.server.error.RefusedException if the command is refused, in which case the draft is discarded
      */
     R decide(Draft draft);
 
     /**
-     * Returns whether this repeats what the state shows already, as a retry after a lost reply does, so that it probably
-     * changes nothing.
+     * Returns whether this command appears to have been applied to {@code state} already, as when a client retries
+     * after a lost reply. A result of true is only a hint that the command will probably change nothing.
      */
     default boolean isRepeatedIn(NamespaceState state) {
         return false;
     }
 
-    /** Returns its name in the audit log: that of the gRPC method, if there is one. */
+    /** Returns the command's name for the audit log. If the command has a gRPC method, this is the method's name. */
     String name();
 
-    /** Returns its parameters by name for the audit log: numbers, words and flags; no secrets. */
-    Map<String, Object> asked();
+    /**
+     * Returns the command's parameters by name, for the audit log. Values are numbers, strings or booleans, and must
+     * not contain secrets.
+     */
+    Map<String, Object> parameters();
 
-    /** Returns whether the audit log aggregates it with others of its kind instead of writing a line for it. */
-    default boolean isAddedUp(R reply) {
+    /**
+     * Returns true if this command gets no line of its own in the audit log, and is only counted in a summary line.
+     */
+    default boolean isAggregated(R reply) {
         return false;
     }
 
-    /** Returns its approximate size in memory while it waits to be decided. */
-    default int heldBytes() {
+    /** Returns the approximate number of bytes of memory that the command uses while it is queued. */
+    default int estimatedBytes() {
         return 0;
     }
 
-    /** Returns why the reply is negative; empty if it is not. */
-    default Optional<String> objection(R reply) {
+    /**
+     * If {@code reply} indicates that the request was rejected, returns the reason. Otherwise returns empty.
+     */
+    default Optional<String> rejection(R reply) {
         return Optional.empty();
     }
 }

@@ -11,25 +11,26 @@ import java.util.Optional;
  *
  * @param identity the caller
  * @param name the command's name ({@link Command#name})
- * @param asked its parameters ({@link Command#asked})
- * @param entries its changes, in the order of revisions; may be empty
- * @param objection why the reply is negative; empty: the command succeeded
- * @param isAddedUp whether it is aggregated with others of its kind ({@link Command#isAddedUp})
+ * @param parameters the command's parameters ({@link Command#parameters})
+ * @param entries the command's changes in revision order; may be empty
+ * @param rejection the reason why the request was rejected, or empty if it succeeded
+ * @param isAggregated whether the audit log only counts the command in a summary line, instead of writing a separate
+ *     line for the command
  */
 public record CommandOutcome(
         NamespaceName namespace,
         CallIdentity identity,
         String name,
-        Map<String, Object> asked,
+        Map<String, Object> parameters,
         List<LogEntry> entries,
-        Optional<String> objection,
-        boolean isAddedUp) {
+        Optional<String> rejection,
+        boolean isAggregated) {
     public CommandOutcome {
         entries = List.copyOf(entries);
     }
 
-    /** Returns the part of it with these changes. */
-    CommandOutcome with(List<LogEntry> some) {
-        return new CommandOutcome(namespace, identity, name, asked, some, objection, isAddedUp);
+    /** Returns a copy of this outcome that lists only the changes in {@code subset}. */
+    CommandOutcome with(List<LogEntry> subset) {
+        return new CommandOutcome(namespace, identity, name, parameters, subset, rejection, isAggregated);
     }
 }

@@ -2,11 +2,14 @@ package io.rollcall.server.registry;
 
 import java.io.IOException;
 
-/** A commit may have taken effect or not: the store did not answer in time. See {@link RegistryStore#settle}. */
+/**
+ * Thrown when the store did not respond in time, so it is unknown whether a commit took effect. See
+ * {@link RegistryStore#resolveCommit}.
+ */
 public final class CommitInDoubtException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** @param message a sentence for the operator */
+    /** @param message an explanation for the operator */
     public CommitInDoubtException(String message, Throwable cause) {
         super(message, cause);
     }

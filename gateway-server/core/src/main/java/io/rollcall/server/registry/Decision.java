@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A decided command: its changes, and its answer, which waits for their commit. A command with more changes than fit into
- * one commit is several, of which the last has the answer.
+ * The result of running {@link Command#decide}: the command's changes, and the reply to send once they are committed.
+ * If the changes do not fit into one commit, they are split across several decisions, and only the last decision sends
+ * the reply.
  *
- * @param before the state on which it was decided
- * @param after the state with its changes
- * @param entries its changes; may be empty
- * @param outcome for the audit log; empty: it changes nothing, and nothing is to be told
- * @param answer answers the caller
+ * @param before the state from which the command's changes were computed
+ * @param after the state after the changes
+ * @param entries the changes; may be empty
+ * @param outcome the outcome for the audit log, or empty if there is nothing to log
+ * @param responder sends the reply to the caller
  */
 record Decision(
         NamespaceRegistry namespace,
@@ -25,9 +26,12 @@ record Decision(
         NamespaceState after,
         List<LogEntry> entries,
         Optional<CommandOutcome> outcome,
-        Runnable answer) {
+        Runnable responder) {
 
-    /** Decides a command on a state. */
+    /**
+     * Runs a queued command against the given state and captures the command's changes and reply, without committing
+     * anything.
+     */
     static <R> Decision of(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
         Draft draft = new Draft(state);
         try {
@@ -41,8 +45,9 @@ record Decision(
                     outcome(namespace, pending, reply, draft.entries()),
                     () -> pending.reply().complete(reply));
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            // Refused, or a defect: either way the draft is discarded and the caller gets the error.
+            OutOfMemory.exitIfOutOfMemory(e);
+            // The command was refused or hit a bug. In either case, discard the command's changes and pass the
+            // exception to the caller.
             return new Decision(namespace, pending, state, state, List.of(), Optional.empty(), () -> pending.reply()
                     .completeExceptionally(e));
         }
@@ -51,25 +56,25 @@ record Decision(
     private static <R> Optional<CommandOutcome> outcome(
             NamespaceRegistry namespace, Pending<R> pending, R reply, List<LogEntry> entries) {
         Command<R> command = pending.command();
-        Optional<String> objection = command.objection(reply);
-        return entries.isEmpty() && objection.isEmpty()
+        Optional<String> rejection = command.rejection(reply);
+        return entries.isEmpty() && rejection.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new CommandOutcome(
                         namespace.name(),
                         pending.identity(),
                         command.name(),
-                        command.asked(),
+                        command.parameters(),
                         entries,
-                        objection,
-                        command.isAddedUp(reply)));
+                        rejection,
+                        command.isAggregated(reply)));
     }
 
-    boolean isOfTheGateway() {
+    boolean isInternal() {
         return command.identity().equals(CallIdentity.GATEWAY);
     }
 
-    void fail(Throwable why) {
-        command.reply().completeExceptionally(why);
+    void fail(Throwable cause) {
+        command.reply().completeExceptionally(cause);
     }
 
     int rows() {
@@ -77,11 +82,14 @@ record Decision(
     }
 
     long bytes() {
-        return entries.stream().mapToLong(LogEntry::heldBytes).sum();
+        return entries.stream().mapToLong(LogEntry::estimatedBytes).sum();
     }
 
-    /** Returns itself, or the parts that each fit into a commit. */
-    List<Decision> within(Limits limits) {
+    /**
+     * Splits this decision into parts, each small enough for one commit. If no split is needed, returns a list that
+     * contains only this decision.
+     */
+    List<Decision> splitToFit(Limits limits) {
         if (entries.size() < 2 || (rows() < limits.rows() && bytes() <= limits.bytes())) {
             return List.of(this);
         }
@@ -93,27 +101,30 @@ record Decision(
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
             rows += entry.rows();
-            bytes += entry.heldBytes();
-            // What changes no node belongs to the changes before it, such as the leader who has left.
-            boolean isTooMuch = rows >= limits.rows() || bytes > limits.bytes();
-            if (isTooMuch && entry.rows() > 0 && i > first) {
+            bytes += entry.estimatedBytes();
+            // A leader or bootstrap change must be committed together with the node change that precedes it, so start a
+            // new part only at an entry that changes a node. For example, removing the leader's node and clearing the
+            // leader are committed together.
+            boolean exceedsLimits = rows >= limits.rows() || bytes > limits.bytes();
+            if (exceedsLimits && entry.rows() > 0 && i > first) {
                 Decision part = part(from, entries.subList(first, i), () -> {});
                 parts.add(part);
                 from = part.after();
                 first = i;
                 rows = entry.rows();
-                bytes = entry.heldBytes();
+                bytes = entry.estimatedBytes();
             }
         }
-        parts.add(part(from, entries.subList(first, entries.size()), answer));
+        parts.add(part(from, entries.subList(first, entries.size()), responder));
         return parts;
     }
 
-    private Decision part(NamespaceState from, List<LogEntry> some, Runnable then) {
+    private Decision part(NamespaceState from, List<LogEntry> subset, Runnable partResponder) {
         NamespaceState to = from;
-        for (LogEntry entry : some) {
+        for (LogEntry entry : subset) {
             to = entry.change().applyTo(to);
         }
-        return new Decision(namespace, command, from, to, some, outcome.map(whole -> whole.with(some)), then);
+        return new Decision(
+                namespace, command, from, to, subset, outcome.map(whole -> whole.with(subset)), partResponder);
     }
 }

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The pending changes of one command: the state so far and its log entries, each numbered with the next revision. Used
- * by one thread and discarded when the command is refused.
+ * Collects the uncommitted changes of one command. A draft holds the log entries added so far, which have consecutive
+ * revisions, and the namespace state that results from those entries. The draft is discarded if the command is refused.
+ * Not thread-safe.
  */
 public final class Draft {
     private NamespaceState state;
@@ -28,37 +29,40 @@ public final class Draft {
     }
 
     void put(Node node) {
-        add(new Change.NodeChanged(node.at(next()), Optional.empty()));
+        add(new Change.NodeChanged(node.at(nextRevision()), Optional.empty()));
     }
 
     void put(Node node, SessionEnd ended) {
-        add(new Change.NodeChanged(node.at(next()), Optional.of(ended)));
+        add(new Change.NodeChanged(node.at(nextRevision()), Optional.of(ended)));
     }
 
     void drop(NodeId node, Optional<SessionEnd> ended) {
-        add(new Change.NodeGone(next(), node, ended));
+        add(new Change.NodeRemoved(nextRevision(), node, ended));
     }
 
     void set(LeaderRegister leader) {
         if (!leader.equals(state.leader())) {
-            add(new Change.LeaderChanged(next(), leader));
+            add(new Change.LeaderChanged(nextRevision(), leader));
         }
     }
 
     void set(Bootstrap bootstrap) {
         if (!bootstrap.equals(state.bootstrap())) {
-            add(new Change.BootstrapChanged(next(), bootstrap));
+            add(new Change.BootstrapChanged(nextRevision(), bootstrap));
         }
     }
 
-    /** Clears the leader if its session has ended (L3). */
+    /**
+     * If the given node is the namespace's leader, records that there is no leader. Called when that node's session
+     * ends (L3).
+     */
     void vacateLeaderOf(Node ended, Instant now) {
         if (ended.session().equals(state.leader().leader())) {
             set(state.leader().vacated(now));
         }
     }
 
-    private long next() {
+    private long nextRevision() {
         return state.revision() + 1;
     }
 

@@ -9,14 +9,16 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PStack;
 
 /**
- * How the sessions of a namespace's nodes ended, newest first. An immutable value. Keeps the last {@value
- * #KEPT_PER_NODE} of each node, so that a node that registers constantly takes bounded memory; with very many nodes
- * fewer, so that a namespace has at most twice {@value #KEPT_IN_ALL}, or one per node. Older sessions are reported as
- * unknown.
+ * The recently ended sessions of each node in a namespace, newest first. Immutable.
+ *
+ * <p>Only the last {@value #MAX_PER_NODE} sessions of each node are retained, so memory stays bounded even if a node
+ * keeps registering again. In a namespace with very many nodes, the limit per node is lower, but never less than one.
+ * In total, a namespace retains at most 2 × {@value #TOTAL_BUDGET} sessions or one session per node, whichever is
+ * greater. A lookup finds nothing if the session is no longer retained.
  */
 public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode) {
-    static final int KEPT_PER_NODE = 16;
-    static final int KEPT_IN_ALL = 1 << 17;
+    static final int MAX_PER_NODE = 16;
+    static final int TOTAL_BUDGET = 1 << 17;
 
     public static EndedSessions none() {
         return new EndedSessions(HashTreePMap.empty());
@@ -25,29 +27,35 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode) {
     EndedSessions plus(NodeId node, SessionEnd end) {
         PStack<SessionEnd> newestFirst =
                 byNode.getOrDefault(node, ConsPStack.empty()).plus(end);
-        int most = keptPerNode(Math.max(1, byNode.size()));
+        int limit = limitPerNode(Math.max(1, byNode.size()));
         return new EndedSessions(byNode.plus(
-                node, newestFirst.size() > most ? ConsPStack.from(newestFirst.subList(0, most)) : newestFirst));
+                node, newestFirst.size() > limit ? ConsPStack.from(newestFirst.subList(0, limit)) : newestFirst));
     }
 
-    static int keptPerNode(int nodes) {
-        return Math.max(1, Math.min(KEPT_PER_NODE, KEPT_IN_ALL / nodes));
+    static int limitPerNode(int nodes) {
+        return Math.max(1, Math.min(MAX_PER_NODE, TOTAL_BUDGET / nodes));
     }
 
-    /** Replaces the ended sessions of one node, newest first; used when loading stored state. */
+    /**
+     * Returns a copy in which the given list replaces the ended sessions recorded for {@code node}. Used when loading
+     * stored state.
+     */
     public EndedSessions with(NodeId node, List<SessionEnd> newestFirst) {
         return new EndedSessions(byNode.plus(node, ConsPStack.from(newestFirst)));
     }
 
-    /** Returns how a node's sessions ended, newest first. */
+    /** Returns the ended sessions of a node, newest first. */
     public List<SessionEnd> of(NodeId node) {
         return byNode.getOrDefault(node, ConsPStack.empty());
     }
 
-    /** Returns how the session named by a request ended, if still known; 0 names the last implicit one. */
+    /**
+     * Returns why the node's session with the given incarnation number (session id) ended, or empty if no such session
+     * is retained. Pass 0 to look up the most recent session for which the client sent no incarnation number.
+     */
     public Optional<SessionEnd.Reason> of(NodeId node, long incarnationNumber) {
         for (SessionEnd end : of(node)) {
-            if (end.incarnation().isNamedBy(incarnationNumber)) {
+            if (end.incarnation().matches(incarnationNumber)) {
                 return Optional.of(end.reason());
             }
         }

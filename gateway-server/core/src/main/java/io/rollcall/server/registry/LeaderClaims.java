@@ -11,32 +11,37 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What each node last named as leader, refused reports included, so that the console can show who disagrees with the
- * registry.
+ * Tracks the most recent leader report of each node, including refused reports, so that the console can show which
+ * nodes disagree with the registry. For example, if the registry records node 4 as the leader in term 8:
  *
  * <pre>
- *   alpha, led by node 4, term 8     3 → node 3, term 7, refused     4 → node 4, term 8     5 has named none
+ *   node 3   reported node 3 for term 7 (refused)
+ *   node 4   reported node 4 for term 8 (accepted)
+ *   node 5   has not reported
  * </pre>
  *
- * <p>Kept in memory alone: a restart forgets it. There is at most one claim for each listed node. Heartbeats do not come
- * here.
+ * <p>These reports, called claims, are held only in memory and are lost on restart. There is at most one claim for each
+ * node in the node list. Heartbeats do not update claims.
  *
- * <p>Threads: the writer's thread adds claims and removes those of nodes that are gone; any thread reads.
+ * <p>The writer thread adds claims and removes the claims of nodes that are no longer listed. Any thread may read.
  */
 public final class LeaderClaims implements RegistryListener {
     private final Map<NamespaceName, Map<NodeId, Claim>> namespaces = new ConcurrentHashMap<>();
 
     /**
-     * @param by the session that reported it
-     * @param term 0: it named none, as older clients do
-     * @param refusal the answer to a report that was refused; empty: it was accepted
+     * @param reporter the session that sent the report
+     * @param term the reported term, or 0 if the report had none (legacy clients send none)
+     * @param refusal the refusal message, or empty if the report was accepted
      */
-    public record Claim(Session by, NodeId leader, long term, Instant at, String refusal) {
+    public record Claim(Session reporter, NodeId leader, long term, Instant at, String refusal) {
 
-        /** Returns whether the registry has the same leader and term on record, or no leader at all for this term. */
-        public boolean isOnRecord(LeaderRegister register) {
-            NodeId onRecord = register.current().map(Session::node).orElse(register.elected());
-            return term == register.term() && (onRecord == null || onRecord.equals(leader));
+        /**
+         * Returns whether this leader report agrees with the recorded leader state. The report must have the recorded
+         * term. If a leader is recorded for that term, the report must also name that leader.
+         */
+        public boolean agreesWith(LeaderRegister register) {
+            NodeId recordedLeader = register.current().map(Session::node).orElse(register.elected());
+            return term == register.term() && (recordedLeader == null || recordedLeader.equals(leader));
         }
     }
 
@@ -54,35 +59,44 @@ public final class LeaderClaims implements RegistryListener {
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         Map<NodeId, Claim> claims = of(namespace);
         for (LogEntry entry : entries) {
-            if (entry.change() instanceof Change.NodeGone gone) {
-                claims.remove(gone.node());
+            if (entry.change() instanceof Change.NodeRemoved removal) {
+                claims.remove(removal.node());
             }
         }
     }
 
-    /** Keeps a report with the answer to it, unless its session is not the node's current one. */
-    public void answered(NamespaceRegistry namespace, ReportLeader report, ReportLeader.Report answer) {
+    /**
+     * Records a node's leader report, and whether it was accepted. Ignores a report that was not sent by the node's
+     * current session.
+     */
+    public void recordReport(NamespaceRegistry namespace, ReportLeader report, ReportLeader.Report result) {
         NodeId reporter = report.reporter();
         Map<NodeId, Claim> claims = of(namespace.name());
         namespace
                 .state()
                 .live(reporter)
                 .map(Node::session)
-                .filter(session -> session.incarnation().isNamedBy(report.incarnationNumber()))
+                .filter(session -> session.incarnation().matches(report.incarnationNumber()))
                 .ifPresent(session -> claims.put(
-                        reporter, new Claim(session, report.leader(), report.term(), report.now(), answer.message())));
+                        reporter, new Claim(session, report.leader(), report.term(), report.now(), result.message())));
         if (namespace.state().node(reporter).isEmpty()) {
-            claims.remove(reporter); // it left meanwhile, and nobody else would remove this
+            claims.remove(reporter); // The node was removed in the meantime, and nothing else would delete its claim.
         }
     }
 
-    /** Returns what a session last named as leader; empty: nothing since the gateway started. */
+    /**
+     * Returns the most recent leader report from the given session, or empty if that session has sent none since the
+     * gateway started.
+     */
     public Optional<Claim> of(NamespaceName namespace, Session session) {
         return Optional.ofNullable(of(namespace).get(session.node()))
-                .filter(claim -> claim.by().equals(session));
+                .filter(claim -> claim.reporter().equals(session));
     }
 
-    /** Returns the claims of a namespace; those of one that is not served are not kept. */
+    /**
+     * Returns each node's most recent leader report in a namespace. If this gateway does not serve the namespace,
+     * returns a temporary empty map, so anything added to that map is discarded.
+     */
     private Map<NodeId, Claim> of(NamespaceName namespace) {
         Map<NodeId, Claim> claims = namespaces.get(namespace);
         return claims != null ? claims : new ConcurrentHashMap<>();

@@ -2,17 +2,20 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.namespace.Session;
 
-/** The finding of a lease sweep about one session. */
+/** The action that the periodic lease check (the sweep) has chosen for one session. */
 public record LeaseVerdict(Session session, Kind kind) {
 
     public enum Kind {
-        /** Silent for a while. */
+        /** The node has missed heartbeats and becomes suspected. */
         SUSPECT,
-        /** Heard from again. */
+        /** A suspected node has sent a heartbeat and becomes active again. */
         RECOVER,
-        /** Silent for longer than the node timeout. Its lease is sealed until the commit succeeds or fails. */
+        /**
+         * The node sent no heartbeat within the node timeout, so it is marked as failed. While the expiry is being
+         * committed, the lease cannot be renewed.
+         */
         EXPIRE,
-        /** Failed, and listed for long enough. */
+        /** A failed node is removed from the node list, because the retention period for failed nodes has passed. */
         FORGET
     }
 }

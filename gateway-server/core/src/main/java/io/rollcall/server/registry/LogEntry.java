@@ -1,25 +1,31 @@
 package io.rollcall.server.registry;
 
 /**
- * A change with its bootstrap epoch, as kept in the history.
+ * One entry in a namespace's change history: a change, together with the bootstrap epoch in effect after it.
  *
  * @param epoch the bootstrap epoch after the change
  */
 public record LogEntry(Change change, long epoch) {
 
-    /** The objects of a log entry and of a node, without the strings that the node chose. */
+    /**
+     * The approximate memory used by a log entry and its node objects, excluding the node's host, capabilities and
+     * metadata.
+     */
     private static final int FIXED_BYTES = 256;
 
-    /** Returns the approximate size in memory. */
-    public int heldBytes() {
+    /** Returns the approximate size in memory, in bytes. */
+    public int estimatedBytes() {
         return change instanceof Change.NodeChanged changed
-                ? FIXED_BYTES + changed.node().details().heldBytes()
+                ? FIXED_BYTES + changed.node().details().estimatedBytes()
                 : FIXED_BYTES;
     }
 
-    /** Returns how many rows of a store it changes, that of its namespace apart. */
+    /**
+     * Returns how many of the store's rows this entry changes: 1 if the entry changes a node, and otherwise 0. The row
+     * that holds the namespace's own state is not counted.
+     */
     public int rows() {
-        return change instanceof Change.NodeChanged || change instanceof Change.NodeGone ? 1 : 0;
+        return change instanceof Change.NodeChanged || change instanceof Change.NodeRemoved ? 1 : 0;
     }
 
     public long revision() {

@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Duration;
@@ -17,42 +17,49 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of one namespace: its state for readers, and the queue of commands for the writer.
+ * The registry of one namespace. It holds the committed state, and the queue of commands that are waiting for the
+ * writer thread.
  *
- * <p>Two namespaces and three nodes, as {@link NamespaceState} shows them:
+ * <p>For example, a gateway with the namespaces alpha and beta has two instances (see {@link NamespaceState}):
  *
  * <pre>
- *   alpha   state: revision 7, nodes 1 → active, 2 → failed       waiting: [register 2]
- *   beta    state: revision 1, nodes 9 → active                   waiting: []
+ *   namespace   committed state                            queued commands
+ *   alpha       revision 7, node 1 active, node 2 failed   register node 2
+ *   beta        revision 1, node 9 active                  none
  * </pre>
  *
- * <p>Threads: any thread reads {@link #state()} and {@link #submit submits}; only the writer takes from the queue and
- * {@link #publish publishes}. Readers never wait, and see only committed state (D2).
+ * <p>Any thread may read the {@link #state()} and {@link #submit submit} commands. Only the writer dequeues commands
+ * and {@link #publish publishes} new states. Readers never block and see only committed state (D2).
  */
 public final class NamespaceRegistry {
-    /** Limit of a namespace's waiting commands: while the disk hangs, callers leave but their commands stay. */
-    static final long MOST_WAITING_BYTES = 32 << 20;
+    /**
+     * The maximum total size of a namespace's queued commands. The limit is needed because, if the disk hangs, commands
+     * stay queued even after their callers have timed out.
+     */
+    static final long MAX_QUEUED_BYTES = 32 << 20;
 
     private static final int PENDING_BYTES = 256;
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
-    private static final Duration RETRY_ELSEWHERE = Duration.ofSeconds(1);
+    private static final Duration RETRY_WHEN_NOT_OWNER = Duration.ofSeconds(1);
 
-    /** How long a caller waits for a revision that another gateway has told it of. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
+    /**
+     * How long a read waits for this gateway to catch up if the caller has seen a newer revision at another gateway.
+     */
+    private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(3);
 
     private final NamespaceName name;
     private final Consumer<NamespaceRegistry> wake;
-    private final ConcurrentLinkedQueue<Pending<?>> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicLong waitingBytes = new AtomicLong();
-    private final AtomicBoolean isReady = new AtomicBoolean();
-    /** Whether the writer has taken commands that it has not answered yet. */
-    private volatile boolean isDeciding;
+    private final ConcurrentLinkedQueue<Pending<?>> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    /** Whether the writer has dequeued commands that it has not completed yet. */
+    private volatile boolean hasCommandsInProgress;
 
-    /** By which this gateway decides; null: another one does. */
-    private volatile @Nullable Tenure tenure;
+    /** This gateway's ownership of the namespace, or null if this gateway is not the owner. */
+    private volatile @Nullable Ownership ownership;
 
     private volatile NamespaceState state;
-    private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
+    private final Queue<RevisionWaiter> revisionWaiters = new ConcurrentLinkedQueue<>();
 
     NamespaceRegistry(NamespaceName name, NamespaceState state, Consumer<NamespaceRegistry> wake) {
         this.name = name;
@@ -60,129 +67,145 @@ public final class NamespaceRegistry {
         this.wake = wake;
     }
 
-    /** A waiting command with its caller and its future reply. */
+    /** A queued command with its caller and the future for its reply. */
     record Pending<R>(CallIdentity identity, Command<R> command, CompletableFuture<R> reply) {
-        int heldBytes() {
-            return PENDING_BYTES + command.heldBytes();
+        int estimatedBytes() {
+            return PENDING_BYTES + command.estimatedBytes();
         }
     }
 
-    /** A caller that waits for a revision. */
-    private record Awaited(long revision, CompletableFuture<NamespaceState> state) {}
+    /** A read that is waiting for the namespace to reach a revision. */
+    private record RevisionWaiter(long revision, CompletableFuture<NamespaceState> state) {}
 
     public NamespaceName name() {
         return name;
     }
 
-    /** Returns whether this gateway decides, and not another one that shares the store. */
-    public boolean isDecidedHere() {
-        return tenure != null;
+    /**
+     * Returns whether this gateway owns the namespace. If not, this gateway is a standby and cannot change the
+     * namespace. The owner is then another gateway that shares the same store.
+     */
+    public boolean isOwner() {
+        return ownership != null;
     }
 
-    /** @param by null: another gateway decides */
-    void decideBy(@Nullable Tenure by) {
-        tenure = by;
+    /** @param newOwnership this gateway's ownership, or null if this gateway is no longer the owner */
+    void setOwnership(@Nullable Ownership newOwnership) {
+        ownership = newOwnership;
     }
 
-    /** Returns the refusal of a caller who needs the gateway that decides. */
-    public static RefusedException decidedElsewhere() {
-        return Refusal.STANDBY
-                .because("another gateway decides at the moment; call that one, or this one again soon")
-                .retryAfter(RETRY_ELSEWHERE);
+    /** Returns the error with which a standby refuses a request that only the namespace's owner can handle. */
+    public static RefusedException notOwner() {
+        return Refusal.NOT_OWNER
+                .because("this gateway does not currently own the namespace; send the request to the gateway"
+                        + " that owns it, or retry shortly")
+                .retryAfter(RETRY_WHEN_NOT_OWNER);
     }
 
-    /** Returns the committed state: a consistent snapshot. */
+    /** Returns a consistent snapshot of the committed state. */
     public NamespaceState state() {
         return state;
     }
 
     /**
-     * Returns a state that is at least as new as one that the caller has seen: this gateway may be behind the one that told
-     * it.
+     * Returns a future for a state that is at least as new as the given revision. The caller may have seen that
+     * revision at another gateway. If this gateway is behind, the future waits up to 3 s for the gateway to catch up.
+     * If no other gateway can have a newer state, the future completes immediately with the current state.
      *
-     * @param revision of this registry; awaited for 3 s, unless no other gateway can have told of it
-     * @return fails with a {@link RefusedException} if it does not come
+     * @param revision a revision of this registry that the caller has seen
+     * @return a future that fails with a {@link RefusedException} if the revision is not reached in time
      */
-    public CompletableFuture<NamespaceState> stateFrom(long revision) {
-        Tenure by = tenure;
-        boolean isNewest = state.revision() >= revision || (by != null && by.knowsNewest());
-        return isNewest ? CompletableFuture.completedFuture(state) : await(revision);
+    public CompletableFuture<NamespaceState> stateAtLeast(long revision) {
+        Ownership currentOwnership = ownership;
+        boolean isUpToDate =
+                state.revision() >= revision || (currentOwnership != null && currentOwnership.hasLatestState());
+        return isUpToDate ? CompletableFuture.completedFuture(state) : await(revision);
     }
 
     private CompletableFuture<NamespaceState> await(long revision) {
-        Awaited caller = new Awaited(revision, new CompletableFuture<>());
-        awaited.add(caller);
-        answerAwaited(); // it may have come meanwhile
-        return caller.state()
-                .orTimeout(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((reached, failure) -> awaited.remove(caller))
-                .exceptionallyCompose(late -> CompletableFuture.failedFuture(Refusal.STANDBY
+        RevisionWaiter waiter = new RevisionWaiter(revision, new CompletableFuture<>());
+        revisionWaiters.add(waiter);
+        // Check again, because the namespace may have reached the revision between the check in stateAtLeast() and the
+        // addition of the waiter.
+        completeWaiters();
+        return waiter.state()
+                .orTimeout(REVISION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((reached, failure) -> revisionWaiters.remove(waiter))
+                .exceptionallyCompose(timeout -> CompletableFuture.failedFuture(Refusal.NOT_OWNER
                         .because("revision " + revision + " has not reached this gateway yet; try again")
-                        .retryAfter(RETRY_ELSEWHERE)));
+                        .retryAfter(RETRY_WHEN_NOT_OWNER)));
     }
 
-    /** Answers the callers who waited for this state. Called once the listeners know it, too. */
-    void answerAwaited() {
-        NamespaceState present = state;
-        for (Awaited caller : awaited) {
-            if (present.revision() >= caller.revision()) {
-                caller.state().complete(present);
+    /**
+     * Completes the waiting reads whose revision has now been reached. Called after the registry listeners have been
+     * notified of a new state.
+     */
+    void completeWaiters() {
+        NamespaceState current = state;
+        for (RevisionWaiter waiter : revisionWaiters) {
+            if (current.revision() >= waiter.revision()) {
+                waiter.state().complete(current);
             }
         }
     }
 
-    /** {@link #submit(CallIdentity, Command) Submits} a command of the gateway itself. */
+    /** {@link #submit(CallIdentity, Command) Submits} an internal command on behalf of the gateway. */
     public <R> CompletableFuture<R> submit(Command<R> command) {
         return submit(CallIdentity.GATEWAY, command);
     }
 
     /**
-     * Hands a command to the writer, unless it repeats what is committed and changes nothing, and none waits that may
-     * change it.
+     * Queues a command for the writer thread. As an optimization, a retry that changes nothing is answered immediately
+     * instead of being queued. This shortcut applies only if no other command is queued or running, because another
+     * command could affect the result.
      *
-     * @param identity the caller, for the audit log; permissions are already checked
-     * @return completes on the writer's thread once the change is durable and visible, or exceptionally with a
-     *     {@link io.rollcall.server.failure.RefusedException}; already complete if nothing is to be changed
+     * @param identity the caller, for the audit log. The caller's permissions must already have been checked
+     * @return a future that completes on the writer thread once the change is durable and visible, or fails with a
+     *     {@link io.rollcall.server.error.RefusedException}. The future may already be complete if the command changes
+     *     nothing
      */
     public <R> CompletableFuture<R> submit(CallIdentity identity, Command<R> command) {
-        if (tenure == null) {
-            return CompletableFuture.failedFuture(decidedElsewhere());
+        if (ownership == null) {
+            return CompletableFuture.failedFuture(notOwner());
         }
-        Optional<R> known = isDeciding || !waiting.isEmpty() ? Optional.empty() : repeated(command, state);
+        Optional<R> retryReply =
+                hasCommandsInProgress || !queue.isEmpty() ? Optional.empty() : replyToRetry(command, state);
         CompletableFuture<R> reply = new CompletableFuture<>();
-        if (known.isPresent()) {
-            onceConfirmed(() -> reply.complete(known.get()), reply::completeExceptionally);
+        if (retryReply.isPresent()) {
+            replyIfStillOwner(() -> reply.complete(retryReply.get()), reply::completeExceptionally);
             return reply;
         }
         Pending<R> pending = new Pending<>(identity, command, reply);
-        int bytes = pending.heldBytes();
-        if (waitingBytes.addAndGet(bytes) > MOST_WAITING_BYTES && !identity.equals(CallIdentity.GATEWAY)) {
-            waitingBytes.addAndGet(-bytes);
+        int bytes = pending.estimatedBytes();
+        if (queuedBytes.addAndGet(bytes) > MAX_QUEUED_BYTES && !identity.equals(CallIdentity.GATEWAY)) {
+            queuedBytes.addAndGet(-bytes);
             return CompletableFuture.failedFuture(Refusal.RATE_EXCEEDED
-                    .because("changes: more of this namespace wait to be decided than may; try again later")
+                    .because("too many changes are queued for this namespace; try again later")
                     .retryAfter(RETRY_WHEN_FULL));
         }
-        waiting.add(pending);
+        queue.add(pending);
         wakeOnce();
         return reply;
     }
 
     /**
-     * Gives an answer that no commit has proven: another gateway may have taken over and changed what it rests on. Does so at
-     * once where none can.
+     * Sends the reply to a command that committed nothing, after confirming that this gateway still owns the namespace.
+     * The confirmation is needed because another gateway might have taken over and changed the state on which the reply
+     * is based. The confirmation is skipped if no other gateway can have a newer state.
      *
-     * @param refuse takes the refusal if another one has
+     * @param refuse receives the error if this gateway is no longer the owner. In that case, {@code responder} is not
+     *     run
      */
-    void onceConfirmed(Runnable answer, Consumer<Throwable> refuse) {
-        Tenure by = tenure;
-        if (by == null) {
-            refuse.accept(decidedElsewhere());
-        } else if (by.knowsNewest()) {
-            answer.run();
+    void replyIfStillOwner(Runnable responder, Consumer<Throwable> refuse) {
+        Ownership currentOwnership = ownership;
+        if (currentOwnership == null) {
+            refuse.accept(notOwner());
+        } else if (currentOwnership.hasLatestState()) {
+            responder.run();
         } else {
-            var unused = by.confirm().whenComplete((confirmed, failure) -> {
+            var unused = currentOwnership.confirm().whenComplete((confirmed, failure) -> {
                 if (failure == null) {
-                    answer.run();
+                    responder.run();
                 } else {
                     refuse.accept(failure);
                 }
@@ -190,8 +213,11 @@ public final class NamespaceRegistry {
         }
     }
 
-    /** Returns the reply to a command that changes nothing; the writer decides any other, and refuses what is refused. */
-    private static <R> Optional<R> repeated(Command<R> command, NamespaceState committed) {
+    /**
+     * If the command is a retry that changes nothing, returns the command's reply. Returns empty if the command is not
+     * a retry, would change something, or would be refused. Such a command must go to the writer thread.
+     */
+    private static <R> Optional<R> replyToRetry(Command<R> command, NamespaceState committed) {
         if (!command.isRepeatedIn(committed)) {
             return Optional.empty();
         }
@@ -204,27 +230,30 @@ public final class NamespaceRegistry {
         }
     }
 
-    /** Takes up to {@code most} commands, and requests another turn if more are waiting. */
-    ArrayDeque<Pending<?>> take(int most) {
-        isReady.set(false);
-        isDeciding = true; // before the queue is shorter: at no moment does a command look decided that is not
+    /**
+     * Dequeues up to {@code max} commands. If more commands remain, schedules this namespace to be processed by the
+     * writer thread again.
+     */
+    ArrayDeque<Pending<?>> dequeue(int max) {
+        isScheduled.set(false);
+        hasCommandsInProgress = true; // Set before dequeuing, so that submit() never overlooks a command in progress.
         ArrayDeque<Pending<?>> taken = new ArrayDeque<>();
-        for (Pending<?> next = waiting.poll(); next != null; next = waiting.poll()) {
+        for (Pending<?> next = queue.poll(); next != null; next = queue.poll()) {
             taken.add(next);
-            waitingBytes.addAndGet(-next.heldBytes());
-            if (taken.size() == most) {
+            queuedBytes.addAndGet(-next.estimatedBytes());
+            if (taken.size() == max) {
                 break;
             }
         }
-        if (!waiting.isEmpty()) {
+        if (!queue.isEmpty()) {
             wakeOnce();
         }
         return taken;
     }
 
-    /** Called when all that was taken has its answer. */
-    void decided() {
-        isDeciding = false;
+    /** Called when the writer has finished processing all dequeued commands. */
+    void finishTurn() {
+        hasCommandsInProgress = false;
     }
 
     void publish(NamespaceState committed) {
@@ -232,7 +261,7 @@ public final class NamespaceRegistry {
     }
 
     private void wakeOnce() {
-        if (isReady.compareAndSet(false, true)) {
+        if (isScheduled.compareAndSet(false, true)) {
             wake.accept(this);
         }
     }

@@ -9,26 +9,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry's state of one namespace at one revision. An immutable value. Its maps are persistent, so a registration
- * shares all but a few tree nodes with the previous state, however many nodes there are.
+ * The state of one namespace at one revision. Immutable. The maps are persistent data structures, so a registration
+ * copies only a small part of each map, however large the cluster is. The rest is shared with the previous state.
  *
- * <p>Registering 1 and 2, reporting 1 for term 7 and losing 2 leaves:
+ * <p>For example, suppose that nodes 1 and 2 register, node 1 is reported as leader for term 7, and node 2 expires. The
+ * state is then:
  *
  * <pre>
- *   revision   7
- *   bootstrap  epoch 1, founder 1, confirmed
- *   leader     term 7, node 1
- *   nodes      1 → active, revision 1     2 → failed, revision 7
- *   endedSessions                         2 → [expired]
- *   failed     1
- *   details    16 bytes
+ *   revision        7
+ *   bootstrap       epoch 1, bootstrapped by node 1, confirmed
+ *   leader          node 1 in term 7
+ *   nodes           node 1 (active since revision 1), node 2 (failed since revision 7)
+ *   endedSessions   one expired session of node 2
+ *   failed          1
+ *   detailBytes     16
  * </pre>
  *
- * @param revision counts the changes, from 0
- * @param suspected how many of {@code nodes} are suspected
- * @param failed how many of {@code nodes} are failed
- * @param detailBytes the size of the details of all {@code nodes}
- * @param branches the gateway start that made each revision
+ * @param revision the number of changes so far, starting at 0
+ * @param suspected the number of suspected nodes in {@code nodes}
+ * @param failed the number of failed nodes in {@code nodes}
+ * @param detailBytes the total size in bytes of the hosts, capabilities and metadata of all {@code nodes}
+ * @param branches the branch (a line of history, like a PostgreSQL timeline) on which each revision was created; see
+ *     {@link Branches}
  */
 public record NamespaceState(
         long revision,
@@ -41,7 +43,7 @@ public record NamespaceState(
         long detailBytes,
         Branches branches) {
 
-    /** Returns the state of a namespace without registrations. */
+    /** Returns the state of a namespace in which no node has ever registered. */
     public static NamespaceState empty(Instant now) {
         return new NamespaceState(
                 0,
@@ -55,7 +57,10 @@ public record NamespaceState(
                 Branches.none());
     }
 
-    /** Restores a stored state and computes its counts. */
+    /**
+     * Creates a state from values loaded from the store, and computes the node counts and the total size of the node
+     * details.
+     */
     public static NamespaceState of(
             long revision,
             Bootstrap bootstrap,
@@ -67,15 +72,18 @@ public record NamespaceState(
         int failed = 0;
         long detailBytes = 0;
         for (Node node : nodes.values()) {
-            suspected += one(node, NodeStatus.SUSPECTED);
-            failed += one(node, NodeStatus.FAILED);
+            suspected += countIf(node, NodeStatus.SUSPECTED);
+            failed += countIf(node, NodeStatus.FAILED);
             detailBytes += detailBytes(node);
         }
         return new NamespaceState(
                 revision, bootstrap, leader, nodes, endedSessions, suspected, failed, detailBytes, branches);
     }
 
-    /** Returns this state at a start of the gateway; see {@link RegistryStore#branch}. */
+    /**
+     * Returns a copy in which future changes belong to the given branch (a line of history, like a PostgreSQL
+     * timeline). See {@link RegistryStore#branch}.
+     */
     public NamespaceState startedAs(long branch) {
         return new NamespaceState(
                 revision,
@@ -89,17 +97,23 @@ public record NamespaceState(
                 branches.startedAs(branch));
     }
 
-    /** Returns the branch of this revision; 0: unknown. */
+    /**
+     * Returns the number of the {@linkplain Branches branch} on which the current revision was created, or 0 if the
+     * branch is unknown.
+     */
     public long branch() {
         return branches.of(revision);
     }
 
-    /** Returns the branch of an earlier revision; 0: no longer known. */
+    /**
+     * Returns the number of the {@linkplain Branches branch} on which an earlier revision was created, or 0 if the
+     * branch is no longer known.
+     */
     public long branchOf(long earlierRevision) {
         return branches.of(earlierRevision);
     }
 
-    /** Returns whether the revision is on that branch of this history. */
+    /** Returns whether this state's history contains the given revision on the given branch. */
     boolean has(long branch, long knownRevision) {
         return knownRevision <= revision && branches.has(branch, knownRevision);
     }
@@ -113,7 +127,9 @@ public record NamespaceState(
         return node(id).filter(Node::isLive);
     }
 
-    /** Returns the node if it is in exactly that session and its lease has not expired. */
+    /**
+     * Returns the node that the session belongs to, or empty if the session has been replaced or has otherwise ended.
+     */
     public Optional<Node> live(Session session) {
         return live(session.node()).filter(node -> node.session().equals(session));
     }
@@ -127,18 +143,18 @@ public record NamespaceState(
         return nodes.size() - failed;
     }
 
-    /** Returns the entry of the current leader. */
+    /** Returns the node that is currently the leader, if there is one. */
     public Optional<Node> leaderNode() {
         return leader.current().flatMap(this::live);
     }
 
     NamespaceState with(Node node) {
         Node before = nodes.get(node.id());
-        return counting(before, node, nodes.plus(node), node.revision());
+        return withNodeChange(before, node, nodes.plus(node), node.revision());
     }
 
     NamespaceState without(NodeId id, long newRevision) {
-        return counting(nodes.get(id), null, nodes.minus(id), newRevision);
+        return withNodeChange(nodes.get(id), null, nodes.minus(id), newRevision);
     }
 
     NamespaceState with(LeaderRegister newLeader, long newRevision) {
@@ -172,20 +188,24 @@ public record NamespaceState(
                 revision, bootstrap, leader, nodes, newEndedSessions, suspected, failed, detailBytes, branches);
     }
 
-    private NamespaceState counting(@Nullable Node before, @Nullable Node after, NodeMap newNodes, long newRevision) {
+    private NamespaceState withNodeChange(
+            @Nullable Node before, @Nullable Node after, NodeMap newNodes, long newRevision) {
         return new NamespaceState(
                 newRevision,
                 bootstrap,
                 leader,
                 newNodes,
                 endedSessions,
-                suspected + one(after, NodeStatus.SUSPECTED) - one(before, NodeStatus.SUSPECTED),
-                failed + one(after, NodeStatus.FAILED) - one(before, NodeStatus.FAILED),
+                suspected + countIf(after, NodeStatus.SUSPECTED) - countIf(before, NodeStatus.SUSPECTED),
+                failed + countIf(after, NodeStatus.FAILED) - countIf(before, NodeStatus.FAILED),
                 detailBytes + detailBytesAdded(before, after),
                 branches.with(newRevision));
     }
 
-    /** Most changes of a node affect only its status; those need no recount. */
+    /**
+     * Returns the number of bytes by which a node's details grew. The result is negative if they shrank. Most updates
+     * change only the node's status, so this method returns 0 without measuring the details if they are unchanged.
+     */
     private static int detailBytesAdded(@Nullable Node before, @Nullable Node after) {
         boolean isSame = before != null && after != null && before.details().equals(after.details());
         return isSame ? 0 : detailBytes(after) - detailBytes(before);
@@ -195,7 +215,7 @@ public record NamespaceState(
         return node == null ? 0 : node.details().bytes();
     }
 
-    private static int one(@Nullable Node node, NodeStatus status) {
+    private static int countIf(@Nullable Node node, NodeStatus status) {
         return node != null && node.status() == status ? 1 : 0;
     }
 }

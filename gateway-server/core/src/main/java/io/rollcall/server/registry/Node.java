@@ -7,10 +7,10 @@ import java.time.Instant;
 /**
  * A node's entry in the registry.
  *
- * @param statusSince when {@code status} began, by the wall clock; for display only
- * @param epoch the bootstrap epoch in which this session registered
- * @param joinedAt when this session began, by the wall clock; for display only
- * @param revision of the last change of this entry
+ * @param statusSince the wall-clock time at which the node entered {@code status}; for display only
+ * @param epoch the bootstrap epoch in which the node's session began
+ * @param joinedAt the wall-clock time at which this session began; for display only
+ * @param revision the revision at which this entry last changed
  */
 public record Node(
         Session session,
@@ -22,7 +22,8 @@ public record Node(
         long revision) {
 
     public Node {
-        // One object for a node that never lapsed, as most: it is held by the million.
+        // Most nodes never change status, so statusSince equals joinedAt. Reusing one Instant for both saves memory
+        // when there are millions of nodes.
         statusSince = statusSince.equals(joinedAt) ? joinedAt : statusSince;
     }
 

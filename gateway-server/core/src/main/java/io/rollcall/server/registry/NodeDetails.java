@@ -11,60 +11,68 @@ import java.util.stream.Collectors;
 /**
  * The details that a node sends when it registers.
  *
- * @param host an IP address, IPv6 without brackets, or a host name
- * @param port 1 to 65535
+ * @param host a host name or an IP address; IPv6 addresses have no brackets
+ * @param port the node's port, from 1 to 65535
  */
 public record NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
-    /** Begins the metadata keys of a node's ports for other uses, such as {@code port.metrics}. */
+    /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
     public static final String PORT_PREFIX = "port.";
 
-    private static final int LARGEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
-    /** Overhead of a string and the reference to it, on a 64-bit JVM. */
-    private static final int WORD_BYTES = 56;
+    /** The memory overhead of a string and a reference to it, on a 64-bit JVM. */
+    private static final int STRING_OVERHEAD_BYTES = 56;
 
-    /** Longer texts, in characters, are seldom the same for several nodes. */
-    private static final int SHORT = 64;
+    /**
+     * The maximum length of an interned string, in characters. Longer strings are rarely the same on several nodes, so
+     * interning them would save little memory.
+     */
+    private static final int MAX_INTERNED_LENGTH = 64;
 
-    /** Larger lists and maps, in elements, are seldom the same for several nodes. */
-    private static final int FEW = 16;
+    /**
+     * The maximum number of elements in an interned list or map. Larger collections are rarely the same on several
+     * nodes, so interning them would save little memory.
+     */
+    private static final int MAX_INTERNED_ELEMENTS = 16;
 
-    private static final SharedValues<String> TEXTS = new SharedValues<>(4_096);
-    private static final SharedValues<List<String>> LISTS = new SharedValues<>(512);
-    private static final SharedValues<Map<String, String>> MAPS = new SharedValues<>(512);
+    private static final BoundedInterner<String> STRINGS = new BoundedInterner<>(4_096);
+    private static final BoundedInterner<List<String>> LISTS = new BoundedInterner<>(512);
+    private static final BoundedInterner<Map<String, String>> MAPS = new BoundedInterner<>(512);
 
     public NodeDetails {
-        capabilities = shared(capabilities);
-        metadata = shared(metadata);
+        capabilities = intern(capabilities);
+        metadata = intern(metadata);
     }
 
-    private static List<String> shared(List<String> texts) {
+    private static List<String> intern(List<String> texts) {
         return LISTS.find(texts).orElseGet(() -> {
-            List<String> copy = texts.stream().map(NodeDetails::shared).toList();
-            boolean isSmall = copy.size() <= FEW && copy.stream().allMatch(NodeDetails::isShort);
-            return isSmall ? LISTS.share(copy) : copy;
+            List<String> copy = texts.stream().map(NodeDetails::intern).toList();
+            boolean isSmall =
+                    copy.size() <= MAX_INTERNED_ELEMENTS && copy.stream().allMatch(NodeDetails::isShort);
+            return isSmall ? LISTS.intern(copy) : copy;
         });
     }
 
-    private static Map<String, String> shared(Map<String, String> texts) {
+    private static Map<String, String> intern(Map<String, String> texts) {
         return MAPS.find(texts).orElseGet(() -> {
             Map<String, String> copy = texts.entrySet().stream()
                     .collect(Collectors.toUnmodifiableMap(
-                            entry -> shared(entry.getKey()), entry -> shared(entry.getValue())));
-            // By its entries: a map keeps the views that keySet() and values() make, for as long as it lives.
-            boolean isSmall = copy.size() <= FEW
+                            entry -> intern(entry.getKey()), entry -> intern(entry.getValue())));
+            // Iterate with entrySet() instead of keySet() and values(). A map caches each view object that it creates,
+            // so two views would use more memory than one.
+            boolean isSmall = copy.size() <= MAX_INTERNED_ELEMENTS
                     && copy.entrySet().stream().allMatch(entry -> isShort(entry.getKey()) && isShort(entry.getValue()));
-            return isSmall ? MAPS.share(copy) : copy;
+            return isSmall ? MAPS.intern(copy) : copy;
         });
     }
 
-    private static String shared(String text) {
-        return isShort(text) ? TEXTS.share(text) : text;
+    private static String intern(String text) {
+        return isShort(text) ? STRINGS.intern(text) : text;
     }
 
     private static boolean isShort(String text) {
-        return text.length() <= SHORT;
+        return text.length() <= MAX_INTERNED_LENGTH;
     }
 
     /** Returns the address, such as {@code 10.0.0.7:5000} or {@code [fd00::7]:5000}. */
@@ -73,21 +81,21 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
     }
 
     /**
-     * Returns the node's port for some other use, which its metadata has under {@code port.USE}; empty: it has none.
+     * Returns the additional port that the node declares for the given purpose, or empty if there is none.
      *
-     * @param use such as {@code metrics}
+     * @param use the purpose of the port. For example, "metrics" selects the metadata key {@code port.metrics}
      */
     public OptionalInt port(String use) {
         return parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
     }
 
-    /** Parses a decimal number in 1 to 65535; empty: the text is none. */
+    /** Parses a decimal port number from 1 to 65535. Returns empty if the text is not a valid port. */
     public static OptionalInt parsePort(String text) {
         int port = PORT.matcher(text).matches() ? Integer.parseInt(text) : 0;
-        return port >= 1 && port <= LARGEST_PORT ? OptionalInt.of(port) : OptionalInt.empty();
+        return port >= 1 && port <= MAX_PORT ? OptionalInt.of(port) : OptionalInt.empty();
     }
 
-    /** Returns the size of metadata, capabilities and address, in UTF-8. */
+    /** Returns the total size of the metadata, capabilities and host, in UTF-8 bytes. */
     public int bytes() {
         int bytes = bytes(host) + metadataBytes();
         for (String capability : capabilities) {
@@ -96,12 +104,12 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
         return bytes;
     }
 
-    /** Returns the approximate size in memory: the text and the overhead of each string. */
-    int heldBytes() {
-        return bytes() + WORD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
+    /** Returns the approximate size in memory, which is the text plus the overhead of each string. */
+    int estimatedBytes() {
+        return bytes() + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
     }
 
-    /** Returns the size of keys and values, in UTF-8. */
+    /** Returns the total size of the metadata keys and values, in UTF-8 bytes. */
     public int metadataBytes() {
         int bytes = 0;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {

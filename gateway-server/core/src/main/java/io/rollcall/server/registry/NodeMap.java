@@ -15,23 +15,26 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The nodes of a namespace, ordered by id: a persistent map of leaves, each of at most {@value Leaf#MOST} nodes.
+ * The nodes of a namespace, ordered by id. This is a persistent (immutable) tree map whose values, called leaves, are
+ * groups of at most {@value Leaf#MAX_SIZE} nodes. Each leaf is keyed by its lowest node id. For example:
  *
  * <pre>
- *   1 → [1, 2, 5]     9 → [9, 10, 31]     40 → [40]
+ *   key 1:   leaf with nodes 1, 2, 5
+ *   key 9:   leaf with nodes 9, 10, 31
+ *   key 40:  leaf with node 40
  * </pre>
  *
- * A change copies one leaf and the path to it; all other leaves are shared with the previous map. So whatever is derived
- * from a leaf, such as the encoding of its nodes, is derived again only when the leaf has changed: see {@link
- * Leaf#derived}.
+ * An update copies the affected leaf and its path to the root of the tree, and shares all other leaves with the
+ * previous map. Data that is cached per leaf, such as the wire encoding of its nodes, therefore needs to be recomputed
+ * only when that leaf changes. See {@link Leaf#derived}.
  *
- * <p>Immutable; any thread. Takes time logarithmic in the number of nodes, and copies at most {@value Leaf#MOST}
+ * <p>Thread-safe. An update takes time logarithmic in the number of nodes and copies at most {@value Leaf#MAX_SIZE}
  * references.
  */
 public final class NodeMap {
     private static final NodeMap EMPTY = new NodeMap(TreePMap.empty(), 0);
 
-    /** Each under its lowest id when it was made: its nodes have at least that id, and less than the next key. */
+    /** The leaves, each keyed by its lowest node id. The id ranges of the leaves do not overlap. */
     private final TreePMap<NodeId, Leaf> leaves;
 
     private final int size;
@@ -46,27 +49,28 @@ public final class NodeMap {
     }
 
     /**
-     * Returns the map of these nodes, without a copy for each of them.
+     * Builds a map from the given nodes. This is faster than calling {@link #plus} for each node, which would copy a
+     * leaf every time.
      *
-     * @param ascending by id, each id once
+     * @param ascending the nodes in ascending id order, without duplicate ids
      */
     public static NodeMap of(List<Node> ascending) {
         TreePMap<NodeId, Leaf> leaves = TreePMap.empty();
-        for (int first = 0; first < ascending.size(); first += Leaf.MOST) {
+        for (int first = 0; first < ascending.size(); first += Leaf.MAX_SIZE) {
             Node[] nodes = ascending
-                    .subList(first, Math.min(ascending.size(), first + Leaf.MOST))
+                    .subList(first, Math.min(ascending.size(), first + Leaf.MAX_SIZE))
                     .toArray(Node[]::new);
             leaves = leaves.plus(nodes[0].id(), new Leaf(nodes));
         }
         return new NodeMap(leaves, ascending.size());
     }
 
-    /** Neighbours by id, at least one. */
+    /** A non-empty group of nodes that are adjacent in id order. */
     public static final class Leaf {
-        static final int MOST = 64;
+        static final int MAX_SIZE = 64;
 
         private final Node[] nodes;
-        /** The statuses of the nodes. */
+        /** The distinct statuses of the nodes in this leaf. */
         private final Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
 
         private volatile @Nullable Object derived;
@@ -75,7 +79,10 @@ public final class NodeMap {
             this(nodes, null);
         }
 
-        /** @param derived what was derived from the leaf that this one replaces */
+        /**
+         * @param derived the cached value (see {@link #derived(Function)}) carried over from the leaf that is being
+         *     replaced
+         */
         private Leaf(Node[] nodes, @Nullable Object derived) {
             this.nodes = nodes;
             this.derived = derived;
@@ -92,12 +99,12 @@ public final class NodeMap {
             return nodes[index];
         }
 
-        /** Returns whether each node has one of these statuses. */
-        boolean hasOnly(Set<NodeStatus> these) {
-            return these.containsAll(statuses);
+        /** Returns whether every node in this leaf has one of the given statuses. */
+        boolean hasOnly(Set<NodeStatus> allowed) {
+            return allowed.containsAll(statuses);
         }
 
-        /** Returns the index of the node with this id, or {@code -(insertion point) - 1}. */
+        /** Returns the index of the node with this id or, if there is no such node, {@code -(insertion point) - 1}. */
         public int indexOf(NodeId id) {
             int low = 0;
             int high = nodes.length - 1;
@@ -116,22 +123,26 @@ public final class NodeMap {
             return -low - 1;
         }
 
-        /** Returns the index of the first node with an id above {@code id}; the size if there is none. */
+        /**
+         * Returns the index of the first node with an id greater than {@code id}, or the leaf's size if there is none.
+         */
         public int firstAfter(int id) {
             int index = id == 0 ? 0 : indexOf(NodeId.of(id));
             return index < 0 ? -index - 1 : id == 0 ? 0 : index + 1;
         }
 
         /**
-         * Returns what was derived last from this leaf, or from one that it replaced, unless {@code newer} replaces it.
-         * There is one place for it, so all callers use the same type. If two threads replace it, either result stays.
+         * Updates and returns this leaf's cached value. The value is data that the caller computes from the leaf, such
+         * as the wire encoding of the leaf's nodes. A new leaf inherits the cached value of the leaf that it replaces,
+         * so {@code updater} must check whether the value is out of date. A leaf caches only one value, so all callers
+         * must use the same type. If two threads update the value concurrently, either result may be kept.
          *
-         * @param newer gets what is there, null at first; returns that or its replacement
+         * @param updater receives the cached value (initially null), and returns that value or its replacement
          */
         @SuppressWarnings("unchecked")
-        public <D> D derived(Function<@Nullable D, D> newer) {
+        public <D> D derived(Function<@Nullable D, D> updater) {
             D before = (D) derived;
-            D after = newer.apply(before);
+            D after = updater.apply(before);
             if (after != before) {
                 derived = after;
             }
@@ -156,7 +167,7 @@ public final class NodeMap {
         return index < 0 ? null : entry.getValue().nodes[index];
     }
 
-    /** Returns this map with the node, which replaces one with the same id. */
+    /** Returns a copy of this map that contains the node, replacing any node with the same id. */
     public NodeMap plus(Node node) {
         if (isEmpty()) {
             return new NodeMap(leaves.plus(node.id(), new Leaf(new Node[] {node})), 1);
@@ -171,17 +182,21 @@ public final class NodeMap {
             return new NodeMap(leaves.plus(entry.getKey(), new Leaf(replaced, leaf.derived)), size);
         }
         int at = -index - 1;
-        Node[] more = new Node[leaf.nodes.length + 1];
-        System.arraycopy(leaf.nodes, 0, more, 0, at);
-        more[at] = node;
-        System.arraycopy(leaf.nodes, at, more, at + 1, leaf.nodes.length - at);
-        return new NodeMap(replace(entry.getKey(), more, leaf.derived, at == leaf.nodes.length), size + 1);
+        Node[] grown = new Node[leaf.nodes.length + 1];
+        System.arraycopy(leaf.nodes, 0, grown, 0, at);
+        grown[at] = node;
+        System.arraycopy(leaf.nodes, at, grown, at + 1, leaf.nodes.length - at);
+        return new NodeMap(replace(entry.getKey(), grown, leaf.derived, at == leaf.nodes.length), size + 1);
     }
 
-    /** Splits a leaf that is too large: in half, or before its last node if that was appended, since ids often ascend. */
+    /**
+     * Replaces a leaf with the given nodes, splitting them into two leaves if there are too many. Normally the split is
+     * in the middle. If {@code isAppended} is true, the last node has just been added, and only that node goes into the
+     * second leaf. This keeps leaves full in the common case where ids arrive in ascending order.
+     */
     private TreePMap<NodeId, Leaf> replace(NodeId key, Node[] nodes, @Nullable Object derived, boolean isAppended) {
         TreePMap<NodeId, Leaf> rest = leaves.minus(key);
-        if (nodes.length <= Leaf.MOST) {
+        if (nodes.length <= Leaf.MAX_SIZE) {
             return rest.plus(nodes[0].id(), new Leaf(nodes, derived));
         }
         int middle = isAppended ? nodes.length - 1 : nodes.length / 2;
@@ -190,7 +205,7 @@ public final class NodeMap {
         return rest.plus(lower[0].id(), new Leaf(lower, derived)).plus(upper[0].id(), new Leaf(upper, derived));
     }
 
-    /** Returns this map without the node with that id, if there is one. */
+    /** Returns a copy of this map without the node with the given id, or this map if there is no such node. */
     NodeMap minus(NodeId id) {
         var entry = leaves.floorEntry(id);
         int index = entry == null ? -1 : entry.getValue().indexOf(id);
@@ -202,18 +217,21 @@ public final class NodeMap {
         if (nodes.length == 1) {
             return new NodeMap(rest, size - 1);
         }
-        Node[] fewer = new Node[nodes.length - 1];
-        System.arraycopy(nodes, 0, fewer, 0, index);
-        System.arraycopy(nodes, index + 1, fewer, index, fewer.length - index);
-        return new NodeMap(rest.plus(fewer[0].id(), new Leaf(fewer, entry.getValue().derived)), size - 1);
+        Node[] shrunk = new Node[nodes.length - 1];
+        System.arraycopy(nodes, 0, shrunk, 0, index);
+        System.arraycopy(nodes, index + 1, shrunk, index, shrunk.length - index);
+        return new NodeMap(rest.plus(shrunk[0].id(), new Leaf(shrunk, entry.getValue().derived)), size - 1);
     }
 
-    /** Returns the leaves, by ascending id. */
+    /** Returns the leaves in ascending id order. */
     public Collection<Leaf> leaves() {
         return leaves.values();
     }
 
-    /** Returns the leaves with ids above {@code id}; the first may also have lower ids, or only those. 0: all. */
+    /**
+     * Returns the leaves that may contain ids greater than {@code id}, or all leaves if {@code id} is 0. The first
+     * returned leaf may also contain ids up to and including {@code id}, which the caller must skip.
+     */
     public Collection<Leaf> leavesAfter(int id) {
         if (id == 0) {
             return leaves.values();
@@ -222,12 +240,12 @@ public final class NodeMap {
         return first == null ? leaves.values() : leaves.tailMap(first, true).values();
     }
 
-    /** Returns all nodes by ascending id. */
+    /** Returns all nodes in ascending id order. */
     public Collection<Node> values() {
         return new AbstractCollection<>() {
             @Override
             public Iterator<Node> iterator() {
-                return new Nodes(leaves(), 0);
+                return new NodeIterator(leaves(), 0);
             }
 
             @Override
@@ -237,18 +255,18 @@ public final class NodeMap {
         };
     }
 
-    /** Returns the nodes with an id above {@code id}, ascending; 0: all. */
+    /** Returns the nodes with an id greater than {@code id} in ascending order, or all nodes if {@code id} is 0. */
     public Iterable<Node> after(int id) {
-        return () -> new Nodes(leavesAfter(id), id);
+        return () -> new NodeIterator(leavesAfter(id), id);
     }
 
-    /** The nodes of some leaves. */
-    private static final class Nodes implements Iterator<Node> {
+    /** Iterates over the nodes in a sequence of leaves. */
+    private static final class NodeIterator implements Iterator<Node> {
         private final Iterator<Leaf> leaves;
         private @Nullable Leaf leaf;
         private int next;
 
-        Nodes(Collection<Leaf> leaves, int after) {
+        NodeIterator(Collection<Leaf> leaves, int after) {
             this.leaves = leaves.iterator();
             advance();
             while (leaf != null && leaf.nodes[next].id().value() <= after) {
@@ -257,7 +275,7 @@ public final class NodeMap {
             }
         }
 
-        /** Moves to the next leaf at the end of one. */
+        /** Moves to the next leaf if the current leaf is exhausted. */
         private void advance() {
             if (leaf == null || next == leaf.size()) {
                 leaf = leaves.hasNext() ? leaves.next() : null;
@@ -281,15 +299,15 @@ public final class NodeMap {
         }
     }
 
-    /** Maps of equal nodes are equal, however they are divided into leaves. */
+    /** Two maps are equal if they contain equal nodes, regardless of how the nodes are divided into leaves. */
     @Override
     public boolean equals(@Nullable Object other) {
         if (!(other instanceof NodeMap that) || that.size != size) {
             return false;
         }
-        Iterator<Node> theirs = that.values().iterator();
+        Iterator<Node> otherNodes = that.values().iterator();
         for (Node node : values()) {
-            if (!node.equals(theirs.next())) {
+            if (!node.equals(otherNodes.next())) {
                 return false;
             }
         }

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * A filter for listing nodes.
  *
- * @param statuses only these
- * @param capabilities only nodes that have all of these
- * @param exceptId the node to leave out; 0: none
+ * @param statuses the statuses to match; an empty set matches active and suspected nodes
+ * @param capabilities the required capabilities; a node matches only if it has all of them
+ * @param exceptId the id of a node to exclude, or 0 to exclude none
  */
 public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int exceptId) {
     private static final Set<NodeStatus> LIVE = Set.of(NodeStatus.ACTIVE, NodeStatus.SUSPECTED);
@@ -23,122 +23,134 @@ public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int 
         capabilities = Set.copyOf(capabilities);
     }
 
-    /** Returns a query for all nodes whose lease has not expired, except one. */
+    /** Returns a query for all nodes whose lease has not expired, except the node with the given id. */
     public static NodeQuery liveExcept(int exceptId) {
         return new NodeQuery(LIVE, Set.of(), exceptId);
     }
 
-    /** Matching neighbours in one leaf, from {@code first} (inclusive) to {@code end} (exclusive). */
-    public record Run(NodeMap.Leaf leaf, int first, int end) {}
+    /**
+     * A range of consecutive matching nodes within one leaf (a small group of nodes in the {@link NodeMap}), from index
+     * {@code first} (inclusive) to {@code end} (exclusive).
+     */
+    public record NodeRange(NodeMap.Leaf leaf, int first, int end) {}
 
     /**
-     * A part of the matching nodes.
+     * One page of matching nodes.
      *
-     * @param runs ordered by id
-     * @param lookedAt the number of nodes examined
-     * @param lastId the highest id found; 0: none was found
-     * @param isCut whether more nodes match
+     * @param ranges the matching nodes, ordered by id
+     * @param examined the number of nodes that were examined to build this page, including nodes that did not match
+     * @param lastId the highest id in the page, or 0 if the page is empty
+     * @param hasMore whether more matching nodes follow this page
      */
-    public record Found(List<Run> runs, int lookedAt, int lastId, boolean isCut) {
+    public record Result(List<NodeRange> ranges, int examined, int lastId, boolean hasMore) {
         Stream<Node> nodes() {
-            return runs.stream()
+            return ranges.stream()
                     .flatMap(run -> IntStream.range(run.first, run.end).mapToObj(run.leaf::get));
         }
     }
 
-    /** Returns the first {@code most} matching nodes with an id above {@code afterId}, ordered by id. */
-    public Found find(NamespaceState state, int afterId, long most) {
-        Search search = new Search(most);
-        if (most > 0) {
+    /** Returns up to {@code limit} matching nodes with an id greater than {@code afterId}, ordered by id. */
+    public Result find(NamespaceState state, int afterId, long limit) {
+        Search search = new Search(limit);
+        if (limit > 0) {
             for (NodeMap.Leaf leaf : state.nodes().leavesAfter(afterId)) {
                 int first = leaf.firstAfter(afterId);
                 if (capabilities.isEmpty() && leaf.hasOnly(statuses)) {
-                    search.takeAll(leaf, first);
+                    search.addAll(leaf, first);
                 } else {
-                    search.takeMatching(leaf, first);
+                    search.addMatching(leaf, first);
                 }
-                if (search.isCut) {
+                if (search.hasMore) {
                     break;
                 }
             }
         }
-        return new Found(search.runs, search.lookedAt, search.lastId, search.isCut);
+        return new Result(search.ranges, search.examined, search.lastId, search.hasMore);
     }
 
     private final class Search {
-        private final List<Run> runs = new ArrayList<>();
-        private long left;
-        private int lookedAt;
+        private final List<NodeRange> ranges = new ArrayList<>();
+        private long remaining;
+        private int examined;
         private int lastId;
-        private boolean isCut;
+        private boolean hasMore;
 
-        Search(long most) {
-            this.left = most;
+        Search(long limit) {
+            this.remaining = limit;
         }
 
-        /** Takes the rest of a leaf, all of which matches but {@code exceptId}: without looking at each node. */
-        void takeAll(NodeMap.Leaf leaf, int first) {
+        /**
+         * Adds the nodes of a leaf from index {@code first} onward, skipping only the node {@code exceptId}. The caller
+         * must already know that every node in the leaf passes the status and capability filters.
+         */
+        void addAll(NodeMap.Leaf leaf, int first) {
             int except = exceptId == 0 ? -1 : leaf.indexOf(NodeId.of(exceptId));
             if (except < first) {
-                take(leaf, first, leaf.size());
+                addRange(leaf, first, leaf.size());
                 return;
             }
-            take(leaf, first, except);
-            if (!isCut) {
-                lookedAt++;
-                take(leaf, except + 1, leaf.size());
+            addRange(leaf, first, except);
+            if (!hasMore) {
+                examined++;
+                addRange(leaf, except + 1, leaf.size());
             }
         }
 
-        void takeMatching(NodeMap.Leaf leaf, int first) {
+        void addMatching(NodeMap.Leaf leaf, int first) {
             int start = first;
             for (int i = first; i < leaf.size(); i++) {
                 if (!matches(leaf.get(i))) {
-                    take(leaf, start, i);
-                    lookedAt++;
+                    addRange(leaf, start, i);
+                    examined++;
                     start = i + 1;
-                } else if (i - start >= left) {
-                    break; // one more than there is room for
+                } else if (i - start >= remaining) {
+                    break; // The page is full, and this node belongs to the next page.
                 }
             }
-            take(leaf, start, leaf.size());
+            addRange(leaf, start, leaf.size());
         }
 
-        /** Takes the nodes of a leaf from {@code first} (inclusive) to {@code end} (exclusive), as far as there is room. */
-        private void take(NodeMap.Leaf leaf, int first, int end) {
-            if (isCut || first == end) {
+        /**
+         * Adds a leaf's nodes from index {@code first} (inclusive) to {@code end} (exclusive) to the result, stopping
+         * when the page is full.
+         */
+        private void addRange(NodeMap.Leaf leaf, int first, int end) {
+            if (hasMore || first == end) {
                 return;
             }
-            int last = first + (int) Math.min(end - first, left);
-            isCut = last < end;
-            lookedAt += last - first + (isCut ? 1 : 0);
-            left -= last - first;
+            int last = first + (int) Math.min(end - first, remaining);
+            hasMore = last < end;
+            examined += last - first + (hasMore ? 1 : 0);
+            remaining -= last - first;
             if (first < last) {
-                runs.add(new Run(leaf, first, last));
+                ranges.add(new NodeRange(leaf, first, last));
                 lastId = leaf.get(last - 1).id().value();
             }
         }
     }
 
     private boolean matches(Node node) {
-        return node.id().value() != exceptId && statuses.contains(node.status()) && hasAll(node);
+        return node.id().value() != exceptId && statuses.contains(node.status()) && hasAllCapabilities(node);
     }
 
-    /** One lookup for each of the node's capabilities, which may contain duplicates. */
-    private boolean hasAll(Node node) {
-        List<String> its = node.details().capabilities();
-        if (its.size() < capabilities.size()) {
+    /**
+     * Returns whether the node has all required capabilities. A node may list a capability more than once, so only
+     * distinct matches are counted.
+     */
+    private boolean hasAllCapabilities(Node node) {
+        List<String> nodeCapabilities = node.details().capabilities();
+        if (nodeCapabilities.size() < capabilities.size()) {
             return false;
         }
         if (capabilities.size() <= 1) {
-            return its.containsAll(capabilities);
+            return nodeCapabilities.containsAll(capabilities);
         }
-        Set<String> wanted = new HashSet<>(capabilities.size() * 2);
-        for (String capability : its) {
+        Set<String> matched = new HashSet<>(capabilities.size() * 2);
+        for (String capability : nodeCapabilities) {
             if (capabilities.contains(capability)) {
-                wanted.add(capability);
+                matched.add(capability);
             }
         }
-        return wanted.size() == capabilities.size();
+        return matched.size() == capabilities.size();
     }
 }

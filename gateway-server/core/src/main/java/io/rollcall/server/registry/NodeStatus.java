@@ -7,28 +7,31 @@ import java.util.Optional;
 
 /** The status of a node's lease. */
 public enum NodeStatus {
-    /** Heard from lately. */
+    /** The node has sent a heartbeat recently. */
     ACTIVE,
-    /** Silent for too long, but its lease still runs. */
+    /** The node has missed heartbeats, but its lease has not expired. */
     SUSPECTED,
-    /** Its lease expired; still listed for a while. */
+    /**
+     * The node's lease has expired. The node stays in the node list until the retention period for failed nodes has
+     * passed.
+     */
     FAILED;
 
-    private final String word = name().toLowerCase(Locale.ROOT);
+    private final String wireName = name().toLowerCase(Locale.ROOT);
 
-    /** Returns the word on the wire. */
-    public String word() {
-        return word;
+    /** Returns the status string used in the protocol. */
+    public String wireName() {
+        return wireName;
     }
 
-    public static Optional<NodeStatus> ofWord(String word) {
+    public static Optional<NodeStatus> fromWireName(String wireName) {
         return Arrays.stream(values())
-                .filter(status -> status.word.equals(word))
+                .filter(status -> status.wireName.equals(wireName))
                 .findFirst();
     }
 
-    public static List<String> words() {
-        return Arrays.stream(values()).map(NodeStatus::word).toList();
+    public static List<String> wireNames() {
+        return Arrays.stream(values()).map(NodeStatus::wireName).toList();
     }
 
     /** Returns whether the lease has not expired. */

@@ -2,8 +2,8 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -14,28 +14,33 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Registers a node, or repeats a registration whose reply was lost. Decides which node founds the cluster (B1, B3, B4).
+ * Registers a node, or handles the retry of a registration whose reply was lost. Also decides which node receives the
+ * bootstrap grant, which is the permission to create the cluster (B1, B3, B4).
  *
- * @param incarnationNumber chosen by the client; 0: none
- * @param memberOfEpoch non-zero: the node belongs to the cluster founded in that epoch and is never told to found one
+ * @param incarnationNumber the incarnation (session id) chosen by the client, or 0 if the client sent none
+ * @param memberOfEpoch the bootstrap epoch of the cluster that the node already belongs to, or 0 if there is no such
+ *     cluster. A node that already belongs to a cluster never receives the bootstrap grant
  * @param quotas the namespace's quotas
- * @param now the wall clock, for display
+ * @param now the wall-clock time, for display
  */
 public record RegisterNode(
         NodeId id, NodeDetails details, long incarnationNumber, long memberOfEpoch, Settings quotas, Instant now)
         implements Command<RegisterNode.Registration> {
 
-    /** By then a node may have left or failed. */
+    /**
+     * How long a client should wait before retrying when a quota is exhausted. Capacity may become free in that time if
+     * another node leaves or fails.
+     */
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     /**
-     * @param isNew whether this began a registration session; false: it existed already
-     * @param isFounder whether the node is told to found the cluster
-     * @param state as of this registration
-     * @param isSameAgain whether only the incarnation changed
+     * @param isNew whether the registration started a new session, as opposed to updating an existing one
+     * @param isBootstrapNode whether the node must bootstrap the cluster
+     * @param state the namespace state immediately after this registration
+     * @param isIncarnationOnly whether the registration changed nothing except the node's incarnation
      */
     public record Registration(
-            boolean isNew, boolean isFounder, Node node, NamespaceState state, boolean isSameAgain) {}
+            boolean isNew, boolean isBootstrapNode, Node node, NamespaceState state, boolean isIncarnationOnly) {}
 
     @Override
     public String name() {
@@ -44,16 +49,16 @@ public record RegisterNode(
 
     @Override
     public boolean isRepeatedIn(NamespaceState state) {
-        return state.live(id).filter(this::isSession).isPresent();
+        return state.live(id).filter(this::isSameSession).isPresent();
     }
 
     @Override
-    public int heldBytes() {
-        return details.heldBytes();
+    public int estimatedBytes() {
+        return details.estimatedBytes();
     }
 
     @Override
-    public Map<String, Object> asked() {
+    public Map<String, Object> parameters() {
         return Map.of(
                 "node",
                 id.value(),
@@ -66,38 +71,38 @@ public record RegisterNode(
     @Override
     public Registration decide(Draft draft) {
         NamespaceState before = draft.state();
-        Optional<Node> present = before.live(id);
-        refuseMetadataBeyondQuota(before);
-        Optional<Node> repeated = present.filter(this::isSession);
+        Optional<Node> existing = before.live(id);
+        checkMetadataQuota(before);
+        Optional<Node> repeated = existing.filter(this::isSameSession);
         if (repeated.isPresent()) {
-            return repeat(draft, repeated.get());
+            return handleRetry(draft, repeated.get());
         }
-        refuseEnded(before);
-        refuseBeyondQuotas(before);
+        checkSessionNotEnded(before);
+        checkNodeQuotas(before);
         Session session = new Session(id, incarnation(before));
         Bootstrap bootstrap = before.bootstrap();
-        boolean isFounder = memberOfEpoch == 0 && isGrantedTo(bootstrap, before);
-        Bootstrap after = isFounder ? bootstrap.grantedTo(session) : joining(bootstrap);
+        boolean isBootstrapNode = memberOfEpoch == 0 && canReceiveGrant(bootstrap, before);
+        Bootstrap after = isBootstrapNode ? bootstrap.grantedTo(session) : afterJoin(bootstrap);
 
         Node node = new Node(session, details, NodeStatus.ACTIVE, now, after.epoch(), now, 0);
-        if (present.isPresent()) {
-            draft.put(node, new SessionEnd(present.get().session().incarnation(), SessionEnd.Reason.REPLACED));
-            draft.vacateLeaderOf(present.get(), now);
+        if (existing.isPresent()) {
+            draft.put(node, new SessionEnd(existing.get().session().incarnation(), SessionEnd.Reason.REPLACED));
+            draft.vacateLeaderOf(existing.get(), now);
         } else {
             draft.put(node);
         }
         draft.set(after);
-        if (isFounder) {
-            draft.set(draft.state().leader().founded(session, now));
+        if (isBootstrapNode) {
+            draft.set(draft.state().leader().withBootstrapNode(session, now));
         }
-        boolean isSameAgain =
-                draft.entries().size() == 1 && present.filter(this::isSame).isPresent();
-        return registered(draft, true, isFounder, isSameAgain);
+        boolean isIncarnationOnly = draft.entries().size() == 1
+                && existing.filter(this::isUnchanged).isPresent();
+        return registered(draft, true, isBootstrapNode, isIncarnationOnly);
     }
 
-    private Registration repeat(Draft draft, Node node) {
+    private Registration handleRetry(Draft draft, Node node) {
         Instant activeSince = node.status() == NodeStatus.ACTIVE ? node.statusSince() : now;
-        Node again = new Node(
+        Node updated = new Node(
                 node.session(),
                 details,
                 NodeStatus.ACTIVE,
@@ -105,105 +110,115 @@ public record RegisterNode(
                 node.epoch(),
                 node.joinedAt(),
                 node.revision());
-        if (!again.equals(node)) {
-            draft.put(again);
+        if (!updated.equals(node)) {
+            draft.put(updated);
         }
-        // Repeat the earlier answer, even if confirmed meanwhile: the reply may have been lost (B1).
-        boolean isFounder = memberOfEpoch == 0
-                && node.session().equals(draft.state().bootstrap().founder());
-        return registered(draft, false, isFounder, false);
+        // If this session holds the bootstrap grant, repeat the grant in this reply, because the reply to the session's
+        // first registration may have been lost (B1). Do so even if the bootstrap has been confirmed since then.
+        boolean isBootstrapNode = memberOfEpoch == 0
+                && node.session().equals(draft.state().bootstrap().bootstrapNode());
+        return registered(draft, false, isBootstrapNode, false);
     }
 
-    private boolean isSession(Node node) {
-        return node.session().incarnation().isNamedBy(incarnationNumber);
+    private boolean isSameSession(Node node) {
+        return node.session().incarnation().matches(incarnationNumber);
     }
 
-    private boolean isSame(Node node) {
+    private boolean isUnchanged(Node node) {
         return node.status() == NodeStatus.ACTIVE && node.details().equals(details);
     }
 
-    private Registration registered(Draft draft, boolean isNew, boolean isFounder, boolean isSameAgain) {
-        return new Registration(isNew, isFounder, draft.state().node(id).orElseThrow(), draft.state(), isSameAgain);
+    private Registration registered(Draft draft, boolean isNew, boolean isBootstrapNode, boolean isIncarnationOnly) {
+        return new Registration(
+                isNew, isBootstrapNode, draft.state().node(id).orElseThrow(), draft.state(), isIncarnationOnly);
     }
 
-    private void refuseEnded(NamespaceState state) {
+    private void checkSessionNotEnded(NamespaceState state) {
         if (incarnationNumber == 0) {
             return;
         }
         state.endedSessions().of(id, incarnationNumber).ifPresent(reason -> {
-            throw Refusal.SESSION_ENDED.because(
-                    "incarnation: ended, " + reason.name().toLowerCase(Locale.ROOT)
-                            + " (expected: a fresh one for a new registration session)");
+            throw Refusal.SESSION_ENDED.because("incarnation: this session has ended ("
+                    + reason.name().toLowerCase(Locale.ROOT) + "); register with a new incarnation");
         });
     }
 
-    private void refuseBeyondQuotas(NamespaceState state) {
+    private void checkNodeQuotas(NamespaceState state) {
         if (state.live(id).isPresent()) {
-            return; // it replaces its own entry
+            return; // The node is already registered, so this registration does not count against the node quotas.
         }
         if (state.liveCount() >= quotas.get(Setting.QUOTA_NODES)) {
-            throw full(
+            throw quotaExceeded(
                     Refusal.TOO_MANY_NODES,
-                    "nodes: " + state.liveCount() + " of this namespace are live (expected: fewer than "
-                            + quotas.get(Setting.QUOTA_NODES) + ")");
+                    "this namespace has reached its quota of live nodes (live: " + state.liveCount() + ", quota: "
+                            + quotas.get(Setting.QUOTA_NODES)
+                            + "); deregister unused nodes, or ask the administrator to raise quota-nodes");
         }
         int idsUsed = state.endedSessions().byNode().size();
         if (idsUsed >= quotas.get(Setting.QUOTA_NODE_IDS)
                 && state.endedSessions().of(id).isEmpty()) {
-            throw full(
+            throw quotaExceeded(
                     Refusal.TOO_MANY_NODE_IDS,
-                    "node_id: new, while this namespace has used " + idsUsed + " ids before (expected: one of those)");
+                    "node_id: this namespace has already used " + idsUsed
+                            + " distinct node ids, and quota-node-ids allows no more; register with a previously used id");
         }
     }
 
-    private void refuseMetadataBeyondQuota(NamespaceState state) {
+    private void checkMetadataQuota(NamespaceState state) {
         int before = state.node(id).map(node -> node.details().bytes()).orElse(0);
         int after = details.bytes();
-        long inAll = state.detailBytes() - before + after;
-        if (after > before && inAll > quotas.get(Setting.QUOTA_METADATA)) {
-            throw full(
+        long total = state.detailBytes() - before + after;
+        if (after > before && total > quotas.get(Setting.QUOTA_METADATA)) {
+            throw quotaExceeded(
                     Refusal.TOO_MUCH_METADATA,
-                    "metadata: " + inAll
-                            + " bytes of this namespace, capabilities and addresses included (expected: at most "
-                            + quotas.get(Setting.QUOTA_METADATA) + ")");
+                    "metadata: the namespace's metadata, capabilities and addresses would total " + total
+                            + " bytes, which exceeds quota-metadata (" + quotas.get(Setting.QUOTA_METADATA)
+                            + " bytes)");
         }
     }
 
-    private static RefusedException full(Refusal refusal, String message) {
+    private static RefusedException quotaExceeded(Refusal refusal, String message) {
         return refusal.because(message).retryAfter(RETRY_WHEN_FULL);
     }
 
     private Incarnation incarnation(NamespaceState state) {
-        // The next revision is unique in the namespace, so no two implicit sessions are ever equal.
+        // If the client sent no incarnation, use the next revision as the incarnation number, because revisions are
+        // unique within the namespace.
         return incarnationNumber == 0
                 ? new Incarnation(state.revision() + 1, true)
                 : new Incarnation(incarnationNumber, false);
     }
 
     /**
-     * Returns whether the grant is open, or held by a session that can no longer found: this node's earlier one, or a
-     * lost node's.
+     * Returns whether this node may receive the bootstrap grant. A confirmed grant is never reassigned. An unconfirmed
+     * grant is available if it has no holder, if the holder is this node's previous session, or if the holder's session
+     * has ended.
      */
-    private boolean isGrantedTo(Bootstrap bootstrap, NamespaceState state) {
+    private boolean canReceiveGrant(Bootstrap bootstrap, NamespaceState state) {
         if (bootstrap.confirmed()) {
             return false;
         }
-        Session founder = bootstrap.founder();
-        return founder == null
-                || founder.node().equals(id)
-                || state.live(founder).isEmpty();
+        Session bootstrapNode = bootstrap.bootstrapNode();
+        return bootstrapNode == null
+                || bootstrapNode.node().equals(id)
+                || state.live(bootstrapNode).isEmpty();
     }
 
-    /** Tells this node to join: confirms the grant, or records a founding before this registry's history began. */
-    private Bootstrap joining(Bootstrap bootstrap) {
+    /**
+     * Returns the bootstrap state after this node registers without receiving the grant. If another node holds the
+     * grant, this registration confirms the bootstrap. If no other node holds the grant, the result depends on whether
+     * this node reports that it already belongs to a cluster. If that cluster's epoch is at least the current epoch,
+     * the cluster is recorded as already bootstrapped.
+     */
+    private Bootstrap afterJoin(Bootstrap bootstrap) {
         if (bootstrap.confirmed()) {
             return bootstrap;
         }
-        Session founder = bootstrap.founder();
-        boolean joinsAnother = founder != null && !founder.node().equals(id);
+        Session bootstrapNode = bootstrap.bootstrapNode();
+        boolean joinsAnother = bootstrapNode != null && !bootstrapNode.node().equals(id);
         if (joinsAnother) {
             return bootstrap.asConfirmed();
         }
-        return memberOfEpoch >= bootstrap.epoch() ? bootstrap.foundedBefore(memberOfEpoch) : bootstrap;
+        return memberOfEpoch >= bootstrap.epoch() ? bootstrap.bootstrappedEarlier(memberOfEpoch) : bootstrap;
     }
 }

@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.watchdog.CheckIn;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Collection;
@@ -19,22 +19,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * The registries of all namespaces, over one store and one writer. Thread-safe.
+ * The registries of all namespaces, which share one store and one writer. Thread-safe.
  *
- * <p>A change goes one way: {@link Command decide} → {@link AuditSink record} → {@link RegistryStore commit} → apply →
- * {@link RegistryListener publish} → reply. See {@link RegistryWriter}.
+ * <p>Every change follows the same path. The change is computed by a {@link Command}, written to the
+ * {@link AuditSink audit log}, committed to the {@link RegistryStore store}, applied to the state in memory, and passed
+ * to the {@link RegistryListener listeners}. Only then does the caller get a reply. See {@link RegistryWriter}.
  */
 public final class Registry implements AutoCloseable {
     private final RegistryStore store;
     private final RegistryWriter writer;
     private final List<RegistryListener> listeners;
     private final Clock clock;
-    /** Includes stored namespaces that are not served; guarded by this. */
+    /**
+     * All known namespaces, including those that exist in the store but that this gateway does not serve. Guarded by
+     * {@code this}.
+     */
     private final Map<NamespaceName, NamespaceRegistry> known = new HashMap<>();
-    /** Replaced, never changed. */
+    /** The namespaces that this gateway currently serves. Updates replace the whole map (copy-on-write). */
     private volatile SortedMap<NamespaceName, NamespaceRegistry> served = Collections.emptySortedMap();
-    /** By which this gateway decides, by slot; for the others another one does. Changes guarded by this. */
-    private final Map<Integer, Tenure> tenures = new ConcurrentHashMap<>();
+    /**
+     * The slots that this gateway owns, by slot number. A slot is a group of namespaces that have the same owner.
+     * Updates are guarded by {@code this}.
+     */
+    private final Map<Integer, Ownership> ownerships = new ConcurrentHashMap<>();
 
     private Registry(RegistryStore store, RegistryWriter writer, List<RegistryListener> listeners, Clock clock) {
         this.store = store;
@@ -43,7 +50,9 @@ public final class Registry implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** As {@link #open(RegistryStore, AuditSink, Collection, List, Clock, LongSupplier)}, without an audit log. */
+    /**
+     * Like {@link #open(RegistryStore, AuditSink, Collection, List, Clock, LongSupplier)}, but without an audit log.
+     */
     public static Registry open(
             RegistryStore store,
             Collection<NamespaceName> names,
@@ -55,12 +64,12 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Reads the store, passes its content to the listeners, and starts the writer. This gateway decides then, unless another
-     * one that shares the store does.
+     * Loads the store, passes its contents to the listeners, and starts the writer thread. If the store is not shared,
+     * this gateway owns all namespaces. If the store is shared, other gateways may own some or all of the namespaces.
      *
-     * @param store closed by the caller, after the registry
-     * @param audit records each change before its commit
-     * @param clock for displayed times
+     * @param store the store, which the caller must close after closing the registry
+     * @param audit logs each change before it is committed
+     * @param clock the wall clock, for displayed times
      * @param nanos the monotonic clock
      * @throws IOException if the store cannot be read
      */
@@ -77,7 +86,7 @@ public final class Registry implements AutoCloseable {
         return registry;
     }
 
-    /** Does all of it but start the writer. */
+    /** Opens the registry like {@code open}, but does not start the writer thread. */
     static Registry prepare(
             RegistryStore store,
             AuditSink audit,
@@ -89,9 +98,9 @@ public final class Registry implements AutoCloseable {
         Map<NamespaceName, StoredNamespace> stored = store.load();
         RegistryWriter writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, nanos));
         Registry registry = new Registry(store, writer, listeners, clock);
-        stored.forEach((name, namespace) -> registry.know(name, namespace.state()));
-        store.follow(registry.new Following());
-        writer.hearNews();
+        stored.forEach((name, namespace) -> registry.addNamespace(name, namespace.state()));
+        store.follow(registry.new StoreFollower());
+        writer.runScheduledTasks();
         names.forEach(name -> registry.serve(
                 name,
                 Optional.ofNullable(stored.get(name))
@@ -100,15 +109,15 @@ public final class Registry implements AutoCloseable {
         return registry;
     }
 
-    private synchronized NamespaceRegistry know(NamespaceName name, NamespaceState state) {
+    private synchronized NamespaceRegistry addNamespace(NamespaceName name, NamespaceState state) {
         NamespaceRegistry namespace = new NamespaceRegistry(name, state, writer::wake);
         known.put(name, namespace);
         return namespace;
     }
 
     /**
-     * Starts serving a namespace with its known state; no effect if it is already served. Its watchers begin with a
-     * snapshot.
+     * Starts serving a namespace from its last known state. Does nothing if the namespace is already served. No change
+     * history is loaded, so watchers of the namespace must start from a snapshot.
      */
     public void serve(NamespaceName name) {
         serve(name, List.of());
@@ -118,52 +127,56 @@ public final class Registry implements AutoCloseable {
         if (served.containsKey(name)) {
             return;
         }
-        NamespaceRegistry namespace = known(name);
-        List<LogEntry> upToNow = history.isEmpty()
+        NamespaceRegistry namespace = getOrCreate(name);
+        List<LogEntry> currentHistory = history.isEmpty()
                         || history.get(history.size() - 1).revision()
                                 == namespace.state().revision()
                 ? history
-                : List.of(); // another gateway has committed since
-        listeners.forEach(listener -> listener.begin(name, namespace.state(), upToNow));
-        SortedMap<NamespaceName, NamespaceRegistry> more = new TreeMap<>(served);
-        more.put(name, namespace);
-        served = Collections.unmodifiableSortedMap(more);
-        Tenure by = tenures.get(store.slot(name));
-        if (by != null) {
-            tellThatItDecides(namespace, by);
+                // Discard the history as outdated: another gateway committed changes after the history was loaded.
+                : List.of();
+        listeners.forEach(listener -> listener.begin(name, namespace.state(), currentHistory));
+        SortedMap<NamespaceName, NamespaceRegistry> updated = new TreeMap<>(served);
+        updated.put(name, namespace);
+        served = Collections.unmodifiableSortedMap(updated);
+        Ownership ownership = ownerships.get(store.slot(name));
+        if (ownership != null) {
+            notifyPromoted(namespace, ownership);
         }
     }
 
-    /** Returns what is known of a namespace: nothing, if nobody has ever registered there. */
-    private synchronized NamespaceRegistry known(NamespaceName name) {
+    /** Returns the registry of a namespace, creating an empty one if no node has ever registered in that namespace. */
+    private synchronized NamespaceRegistry getOrCreate(NamespaceName name) {
         NamespaceRegistry namespace = known.get(name);
         if (namespace != null) {
             return namespace;
         }
         int slot = store.slot(name);
-        Tenure by = tenures.get(slot);
+        Ownership ownership = ownerships.get(slot);
         NamespaceState empty = NamespaceState.empty(clock.instant());
-        NamespaceRegistry fresh = know(name, by == null ? empty : empty.startedAs(store.branch(slot)));
-        fresh.decideBy(by);
-        return fresh;
+        NamespaceRegistry created = addNamespace(name, ownership == null ? empty : empty.startedAs(store.branch(slot)));
+        created.setOwnership(ownership);
+        return created;
     }
 
-    private void tellThatItDecides(NamespaceRegistry namespace, Tenure by) {
-        listeners.forEach(listener -> listener.decides(namespace.name(), namespace.state(), by));
+    private void notifyPromoted(NamespaceRegistry namespace, Ownership ownership) {
+        listeners.forEach(listener -> listener.promoted(namespace.name(), namespace.state(), ownership));
     }
 
-    /** Does on the writer's thread what the store tells. */
-    private final class Following implements RegistryStore.Follower {
+    /**
+     * Receives notifications from the store when ownership changes or a commit is made, and passes each notification to
+     * the writer thread.
+     */
+    private final class StoreFollower implements RegistryStore.Follower {
         @Override
-        public void decides(int slot, Tenure by) {
-            writer.tell(() -> beginToDecide(slot, by));
+        public void promoted(int slot, Ownership ownership) {
+            writer.schedule(() -> promote(slot, ownership));
         }
 
         @Override
-        public CompletableFuture<Void> standsBy(int slot) {
+        public CompletableFuture<Void> demoted(int slot) {
             CompletableFuture<Void> done = new CompletableFuture<>();
-            writer.tell(() -> {
-                standBy(slot);
+            writer.schedule(() -> {
+                demote(slot);
                 done.complete(null);
             });
             return done;
@@ -171,61 +184,63 @@ public final class Registry implements AutoCloseable {
 
         @Override
         public void committed(NamespaceName name, long branch, List<LogEntry> entries) {
-            writer.tell(() -> follow(name, branch, entries));
+            writer.schedule(() -> follow(name, branch, entries));
         }
 
         @Override
         public void reloaded(Map<NamespaceName, StoredNamespace> namespaces) {
-            writer.tell(() -> namespaces.forEach(Registry.this::replace));
+            writer.schedule(() -> namespaces.forEach(Registry.this::replace));
         }
     }
 
-    private synchronized void beginToDecide(int slot, Tenure by) {
-        List<NamespaceRegistry> decided = of(slot);
-        for (NamespaceRegistry namespace : decided) {
+    private synchronized void promote(int slot, Ownership ownership) {
+        List<NamespaceRegistry> namespaces = of(slot);
+        for (NamespaceRegistry namespace : namespaces) {
             namespace.publish(namespace.state().startedAs(store.branch(slot)));
             if (served.containsKey(namespace.name())) {
-                tellThatItDecides(namespace, by);
+                notifyPromoted(namespace, ownership);
             }
-            namespace.decideBy(by); // its leases run now
+            // Set the ownership last, so that commands are accepted only after the listeners have started tracking
+            // leases.
+            namespace.setOwnership(ownership);
         }
-        tenures.put(slot, by);
+        ownerships.put(slot, ownership);
     }
 
-    private synchronized void standBy(int slot) {
-        tenures.remove(slot);
+    private synchronized void demote(int slot) {
+        ownerships.remove(slot);
         for (NamespaceRegistry namespace : of(slot)) {
-            namespace.decideBy(null);
+            namespace.setOwnership(null);
             if (served.containsKey(namespace.name())) {
-                listeners.forEach(listener -> listener.standsBy(namespace.name()));
+                listeners.forEach(listener -> listener.demoted(namespace.name()));
             }
         }
     }
 
-    /** Returns the known namespaces of a slot. */
+    /** Returns the known namespaces that belong to the given slot. */
     private List<NamespaceRegistry> of(int slot) {
         return known.values().stream()
                 .filter(namespace -> store.slot(namespace.name()) == slot)
                 .toList();
     }
 
-    /** Applies what is not known yet of changes that the store tells. */
+    /** Applies the changes reported by the store, skipping any that have already been applied. */
     private void follow(NamespaceName name, long branch, List<LogEntry> entries) {
-        NamespaceRegistry namespace = known(name);
+        NamespaceRegistry namespace = getOrCreate(name);
         NamespaceState state = namespace.state().startedAs(branch);
-        List<LogEntry> fresh = entries.stream()
+        List<LogEntry> newEntries = entries.stream()
                 .filter(entry -> entry.revision() > namespace.state().revision())
                 .toList();
-        for (LogEntry entry : fresh) {
+        for (LogEntry entry : newEntries) {
             state = entry.change().applyTo(state);
         }
-        show(namespace, state, fresh);
+        publishIfNewer(namespace, state, newEntries);
     }
 
     private void replace(NamespaceName name, StoredNamespace stored) {
-        NamespaceRegistry namespace = known(name);
+        NamespaceRegistry namespace = getOrCreate(name);
         long before = namespace.state().revision();
-        show(
+        publishIfNewer(
                 namespace,
                 stored.state(),
                 stored.history().stream()
@@ -233,34 +248,34 @@ public final class Registry implements AutoCloseable {
                         .toList());
     }
 
-    private void show(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
+    private void publishIfNewer(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
         if (state.revision() > namespace.state().revision()) {
             namespace.publish(state);
             if (served.containsKey(namespace.name())) {
                 listeners.forEach(listener -> listener.committed(namespace.name(), state, entries));
             }
-            namespace.answerAwaited();
+            namespace.completeWaiters();
         }
     }
 
     /**
-     * Stops serving a namespace. Its state is kept in memory and in the store, and is used when it is served again.
-     * Commands in flight are still executed.
+     * Stops serving a namespace. Its state remains in memory and in the store, and is reused if the namespace is served
+     * again. Commands in flight are still executed.
      */
     public synchronized void unserve(NamespaceName name) {
-        SortedMap<NamespaceName, NamespaceRegistry> fewer = new TreeMap<>(served);
-        if (fewer.remove(name) != null) {
-            served = Collections.unmodifiableSortedMap(fewer);
-            if (tenures.containsKey(store.slot(name))) {
-                listeners.forEach(listener -> listener.standsBy(name));
+        SortedMap<NamespaceName, NamespaceRegistry> updated = new TreeMap<>(served);
+        if (updated.remove(name) != null) {
+            served = Collections.unmodifiableSortedMap(updated);
+            if (ownerships.containsKey(store.slot(name))) {
+                listeners.forEach(listener -> listener.demoted(name));
             }
             listeners.forEach(listener -> listener.end(name));
         }
     }
 
-    /** Returns whether this gateway decides for any slot. */
-    public boolean decides() {
-        return !tenures.isEmpty();
+    /** Returns whether this gateway owns at least one slot (a group of namespaces with the same owner). */
+    public boolean ownsAnySlot() {
+        return !ownerships.isEmpty();
     }
 
     /** Returns {@link RegistryStore#registryId}. */
@@ -268,7 +283,7 @@ public final class Registry implements AutoCloseable {
         return store.registryId();
     }
 
-    /** Returns all namespaces served now, ordered by name. */
+    /** Returns all currently served namespaces, ordered by name. */
     public Collection<NamespaceRegistry> all() {
         return served.values();
     }
@@ -278,34 +293,40 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Returns the namespace of an authenticated caller.
+     * Returns the registry of the given namespace, for use in a call that has already been authenticated.
      *
-     * @throws io.rollcall.server.failure.RefusedException if it is no longer served
+     * @throws io.rollcall.server.error.RefusedException if the namespace is no longer served
      */
     public NamespaceRegistry of(NamespaceName name) {
         NamespaceRegistry namespace = served.get(name);
         if (namespace == null) {
-            throw Refusal.NOT_PERMITTED.because("namespace: not served by this gateway");
+            throw Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
         }
         return namespace;
     }
 
-    /** Returns the store's health: whether changes can be made durable now. */
+    /** Returns the store's health, which indicates whether changes can currently be made durable. */
     public StoreHealth storeHealth() {
         return writer.health();
     }
 
-    /** Takes a turn of the writer, which was not started. */
+    /**
+     * Runs one iteration of the writer's loop on the calling thread, for tests. The writer thread must not have been
+     * started.
+     */
     void turn() throws InterruptedException {
         writer.turn(0);
     }
 
-    /** Returns the check-in of the writer's thread. */
-    public CheckIn checkIn() {
-        return writer.checkIn();
+    /** Returns the writer thread's progress signal, which is used to detect that the thread has hung. */
+    public ThreadHeartbeat writerHeartbeat() {
+        return writer.heartbeat();
     }
 
-    /** Executes the waiting commands and refuses later ones. Waits for the writer for a bounded time. */
+    /**
+     * Refuses new commands and lets the writer thread execute the commands that are already queued. Waits a limited
+     * time for that thread to finish.
+     */
     @Override
     public void close() {
         writer.close();

@@ -3,36 +3,41 @@ package io.rollcall.server.registry;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 
-/** Receives the initial state and every committed change, for each namespace in the order of revisions. */
+/** Receives the initial state of each namespace and then every committed change, in revision order. */
 public interface RegistryListener {
 
     /**
-     * Called when a namespace starts being served, before its first change.
+     * Called when the gateway starts serving a namespace, before any change to that namespace is reported.
      *
-     * @param state as loaded from the store
-     * @param history the held log entries up to the state: oldest first, without a gap
+     * @param state the state loaded from the store
+     * @param history the retained log entries leading up to that state, oldest first and without gaps
      */
     default void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {}
 
     /**
-     * Called when this gateway begins to decide for a namespace that is served, before its first own change.
+     * Called when this gateway becomes the owner of a namespace that it serves, before the gateway makes any change to
+     * that namespace.
      *
-     * @param state with everything that other gateways have committed
+     * @param state the current state, including everything that other gateways have committed
      */
-    default void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {}
-
-    /** Called when this gateway decides no more for the namespace, before {@link #end} too. */
-    default void standsBy(NamespaceName namespace) {}
+    default void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {}
 
     /**
-     * Called when a namespace is no longer served; it may begin again. A batch in flight may still be reported after
-     * this and must be ignored.
+     * Called when this gateway stops being the owner of the namespace. If the gateway stops serving a namespace that it
+     * owns, this method is called just before {@link #end}.
+     */
+    default void demoted(NamespaceName namespace) {}
+
+    /**
+     * Called when the gateway stops serving a namespace. The gateway may serve the namespace again later. If a commit
+     * was in progress, {@link #committed} may still be called for the namespace afterward, and the listener must ignore
+     * that call.
      */
     default void end(NamespaceName namespace) {}
 
     /**
-     * Called when a batch changed the namespace, on the writer's thread, after the state is visible to readers and
-     * before any caller is answered. Must return at once and must not throw.
+     * Called on the writer thread when a batch has changed the namespace, after the state is visible to readers and
+     * before any caller gets a reply. Must not block or throw.
      */
     void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries);
 }

@@ -7,76 +7,86 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores the registry's changes. Used from one thread at a time: first the one that opens the registry, then its writer.
+ * Persists the registry's changes. Used by one thread at a time: first by the thread that opens the registry, and then
+ * by the writer.
  *
- * <p>Several gateways may share a store. For each namespace one of them decides and commits; the others follow what it
- * commits. Namespaces change hands by the slot. A store that a gateway has to itself says so by the methods' defaults: one
- * slot, for which this gateway decides from the start and for ever.
+ * <p>Several gateways may share a store. For each namespace, one gateway (the owner) commits changes, and the other
+ * gateways receive those changes from the store. Ownership is assigned per slot, which is a group of namespaces. The
+ * default methods describe a store that is not shared. Such a store has a single slot, which this gateway owns
+ * permanently.
  */
 public interface RegistryStore extends AutoCloseable {
-    /** How many of the latest log entries of a namespace are kept for watchers that resume (W1). */
-    int HELD_ENTRIES = 4096;
+    /** The number of recent log entries retained per namespace, so that watchers can resume (W1). */
+    int RETAINED_ENTRIES = 4096;
 
-    /** Limit of their total size; the oldest are dropped first. */
-    long HELD_BYTES = 8 << 20;
+    /** The maximum total size of a namespace's retained log entries. The oldest entries are dropped first. */
+    long RETAINED_BYTES = 8 << 20;
 
-    /** Returns the id created with the store. Revisions compare only within one id. */
+    /**
+     * Returns the id that was generated when the store was created. Two revisions are comparable only if both come from
+     * a registry with the same id.
+     */
     String registryId();
 
-    /** Returns the slot of a namespace: one gateway at a time decides for all namespaces of a slot. */
+    /** Returns the slot of a namespace. All namespaces in a slot have the same owner. */
     default int slot(NamespaceName namespace) {
         return 0;
     }
 
     /**
-     * Returns the branch of the commits in a slot from now on: created each time this gateway begins to decide for it, never
-     * 0. It is stored in the same commit as its first revision, so no branch that a crash could lose is ever sent.
+     * Returns the number of the {@linkplain Branches branch} (a line of history, like a PostgreSQL timeline) that
+     * future commits in the slot will belong to. The number is never 0. A new branch is created each time this gateway
+     * becomes the slot's owner. The branch is stored in the same commit as its first revision, so clients never see a
+     * branch that a crash could lose.
      */
     long branch(int slot);
 
-    /** Returns the limits of one commit. */
+    /** Returns the maximum size of a single commit. */
     default Limits limits() {
         return Limits.NONE;
     }
 
     /**
-     * Returns the committed state by namespace, whether served or not; a missing namespace is empty.
+     * Returns the committed state of every stored namespace, including those that this gateway does not serve. Treat a
+     * namespace that is absent from the result as empty.
      *
-     * @throws IOException if it cannot be read or is corrupt (D3); the message says what to do
+     * @throws IOException if the store cannot be read or is corrupt (D3); the message explains how to recover
      */
     Map<NamespaceName, StoredNamespace> load() throws IOException;
 
     /**
-     * Reports from now on which gateway decides, and what the others commit. Called once, after {@link #load}; returns
-     * when it is known whether this gateway decides.
+     * Starts notifying {@code follower} when ownership changes or another gateway commits. Called once, after
+     * {@link #load}. Returns once this gateway's initial ownership is known.
      */
     default void follow(Follower follower) {
-        follower.decides(0, Tenure.FOREVER);
+        follower.promoted(0, Ownership.PERMANENT);
     }
 
     /**
-     * Makes the batch durable, all or nothing. Returns once it is.
+     * Commits the batch atomically, and returns once it is durable.
      *
-     * @param batch within the {@link #limits}
-     * @throws CommitInDoubtException if that is not known yet: {@link #settle} tells, and nothing else may be committed
-     *     before
-     * @throws IOException if it could not. The batch has no effect then, and the next one starts from the same state
+     * @param batch the changes, which must be within the {@link #limits}
+     * @throws CommitInDoubtException if it is unknown whether the commit took effect. Nothing else may be committed
+     *     until {@link #resolveCommit} has determined the outcome
+     * @throws IOException if the commit failed. The batch then has no effect, and the next batch starts from the same
+     *     state
      */
     void commit(List<NamespaceChanges> batch) throws IOException;
 
     /**
-     * Returns whether the commit in doubt took effect. Waits for some seconds.
+     * Returns whether the commit that last threw {@link CommitInDoubtException} took effect. May block for several
+     * seconds.
      *
-     * @throws CommitInDoubtException if that is still not known
+     * @throws CommitInDoubtException if the outcome is still unknown
      */
-    default boolean settle() throws IOException {
-        throw new IllegalStateException("no commit is in doubt");
+    default boolean resolveCommit() throws IOException {
+        throw new IllegalStateException("resolveCommit() was called, but no commit has an unknown outcome");
     }
 
     /**
      * Checks whether a commit would succeed, without changing anything.
      *
-     * @throws IOException if it would not; the message says why
+     * @throws IOException if a commit would fail; the message gives the reason
      */
     void probe() throws IOException;
 
@@ -84,43 +94,54 @@ public interface RegistryStore extends AutoCloseable {
     void close();
 
     /**
-     * How much one commit may hold.
+     * The size limits of one commit.
      *
-     * @param rows of nodes and of namespaces ({@link LogEntry#rows})
-     * @param bytes of log entries in memory ({@link LogEntry#heldBytes}); a single entry may be larger
+     * @param rows the maximum number of rows that one commit may write. Each node change counts as one row, and so does
+     *     each namespace ({@link LogEntry#rows})
+     * @param bytes the maximum total in-memory size of the log entries ({@link LogEntry#estimatedBytes}). A commit with
+     *     only one entry may exceed this limit
      */
     record Limits(int rows, long bytes) {
         static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Learns what gateways that share the store do. Called by one thread at a time; never waits. */
+    /**
+     * Receives ownership changes and commits from a shared store. The methods are called by one thread at a time, and
+     * must not block.
+     */
     interface Follower {
-        /** This gateway decides for a slot from now on. It has been told of everything that others have committed there. */
-        void decides(int slot, Tenure tenure);
-
         /**
-         * This gateway decides no more for a slot; another one may.
-         *
-         * @return completes once it begins no commit there any more
+         * Called when this gateway becomes the owner of a slot. By then, this follower has received all commits from
+         * the slot's previous owners.
          */
-        CompletableFuture<Void> standsBy(int slot);
+        void promoted(int slot, Ownership ownership);
 
         /**
-         * Changes were committed, by another gateway or by this one.
+         * Called when this gateway stops being the owner of a slot.
          *
-         * @param branch of the gateway that committed them
-         * @param entries in the order of revisions, without a gap to those before
+         * @return a future that completes once this gateway will start no further commits for the slot's namespaces
+         */
+        CompletableFuture<Void> demoted(int slot);
+
+        /**
+         * Called when changes were committed, by this gateway or by another one.
+         *
+         * @param branch the number of the {@linkplain Branches history branch} on which the changes were committed
+         * @param entries the changes in revision order, with no gap after the previously reported ones
          */
         void committed(NamespaceName namespace, long branch, List<LogEntry> entries);
 
-        /** Some changes could not be followed; this is the state after them. */
+        /**
+         * Called when this gateway has missed some changes and has reloaded the store. The argument is the current
+         * state of each namespace.
+         */
         void reloaded(Map<NamespaceName, StoredNamespace> namespaces);
     }
 
     /**
-     * The changes of a batch in one namespace.
+     * The changes that one batch makes to one namespace.
      *
-     * @param entries in the order of revisions; never empty
+     * @param entries the changes in revision order; never empty
      * @param after the state after the changes
      */
     record NamespaceChanges(NamespaceName namespace, List<LogEntry> entries, NamespaceState after) {
@@ -132,7 +153,7 @@ public interface RegistryStore extends AutoCloseable {
     /**
      * The stored state of one namespace.
      *
-     * @param history the latest log entries up to the state: oldest first, without a gap
+     * @param history the most recent log entries leading up to the state, oldest first and without gaps
      */
     record StoredNamespace(NamespaceState state, List<LogEntry> history) {
         public StoredNamespace {

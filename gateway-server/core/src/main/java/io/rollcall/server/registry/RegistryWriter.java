@@ -1,11 +1,11 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
-import io.rollcall.server.watchdog.CheckIn;
 import io.rollcall.server.watchdog.OutOfMemory;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,45 +22,63 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that executes commands. It takes namespaces with waiting commands in turns, decides a few commands
- * of each on a working state, writes all changes to the audit log, commits them in one batch, and only then publishes
- * them.
+ * The single thread that executes commands. It serves namespaces in round-robin order, skipping those without queued
+ * commands. Each iteration of the thread's loop is called a turn. In a turn, the thread computes the changes for a
+ * limited number of commands per namespace and writes those changes to the audit log. The thread then commits the
+ * changes to the store in one batch, and only afterward makes them visible to readers.
  *
  * <p>Commands that arrive during a commit wait for the next batch, so batches grow with the store's latency and one
- * slow disk flush serves many commands. A failed commit discards the working states, which readers never saw.
+ * slow disk flush serves many commands. If a commit fails, its changes are discarded before any reader has seen them.
  *
- * <p>A commit whose outcome the store does not know yet is settled before anything else is decided. Its callers are told
- * to try again, and its line stays in the audit log until it is certain that it did not happen.
+ * <p>A commit is "in doubt" if the writer does not know whether the commit took effect. Until the outcome is known, the
+ * writer refuses all other commands. The callers of the in-doubt commit get a retryable error. The audit log records a
+ * failure only once the commit is known to have failed.
  */
 final class RegistryWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RegistryWriter.class);
 
-    /** Commands of one namespace in one batch: a busy tenant gets no more until the others have had their turn. */
-    private static final int TURN = 64;
+    /**
+     * The maximum number of commands that the writer takes from one namespace in each iteration of its loop, so that a
+     * busy tenant cannot starve the others.
+     */
+    private static final int COMMANDS_PER_TURN = 64;
 
     private static final int NAMESPACES_PER_BATCH = 64;
     private static final long IDLE_MILLIS = 200;
-    private static final String DISK = "the store's or the audit log's disk";
-    private static final Duration LAST_BATCHES = Duration.ofSeconds(10);
+    private static final String DISK = "the disk that holds the store or the audit log";
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
     private final RegistryStore store;
     private final AuditSink audit;
     private final List<RegistryListener> listeners;
     private final StoreHealth health;
-    /** Namespaces with waiting commands; an empty one only wakes the thread. */
+    /**
+     * The namespaces that have queued commands. An empty Optional is added to wake the writer thread without naming a
+     * namespace.
+     */
     private final BlockingQueue<Optional<NamespaceRegistry>> ready = new LinkedBlockingQueue<>();
-    /** What the store told, in its order. */
-    private final Queue<Runnable> news = new ConcurrentLinkedQueue<>();
+    /** The tasks that handle notifications from the store (ownership changes and commits), in order of arrival. */
+    private final Queue<Runnable> storeEvents = new ConcurrentLinkedQueue<>();
 
-    private final CheckIn checkIn = new CheckIn("registry-writer");
-    private final Thread thread = new Thread(this::run, checkIn.name());
+    private final ThreadHeartbeat heartbeat = new ThreadHeartbeat("registry-writer");
+    private final Thread thread = new Thread(this::run, heartbeat.name());
     private volatile boolean isClosed;
-    /** The thread takes nothing from the queue any more; callers that add to it then empty it. */
-    private volatile boolean isOver;
-    /** The batch whose commit is in doubt; null: none. Of the thread alone. */
-    private @Nullable Batch doubtful;
-    /** What was decided on it, and is refused. The gateway's own commands learn that once its outcome is known. */
-    private final List<Batch> afterDoubtful = new ArrayList<>();
+    /**
+     * Set once the writer thread has stopped reading the {@code ready} queue. From then on, a thread that adds a
+     * namespace to that queue must itself refuse the namespace's queued commands.
+     */
+    private volatile boolean isTerminated;
+    /**
+     * The batch whose commit may or may not have taken effect, or null if there is none. Accessed only by the writer
+     * thread.
+     */
+    private @Nullable Batch inDoubt;
+    /**
+     * The batches that were waiting behind the in-doubt batch and will not be committed. The client commands in these
+     * batches have already failed. The gateway's internal commands, such as lease expiries, fail only once the outcome
+     * of the in-doubt commit is known.
+     */
+    private final List<Batch> batchesAfterInDoubt = new ArrayList<>();
 
     RegistryWriter(RegistryStore store, AuditSink audit, List<RegistryListener> listeners, StoreHealth health) {
         this.store = store;
@@ -73,9 +91,9 @@ final class RegistryWriter implements AutoCloseable {
         return health;
     }
 
-    /** Returns the check-in of its thread. */
-    CheckIn checkIn() {
-        return checkIn;
+    /** Returns the writer thread's progress signal, which is used to detect that the thread has hung. */
+    ThreadHeartbeat heartbeat() {
+        return heartbeat;
     }
 
     void start() {
@@ -84,97 +102,101 @@ final class RegistryWriter implements AutoCloseable {
 
     void wake(NamespaceRegistry namespace) {
         ready.add(Optional.of(namespace));
-        if (isOver) {
-            refuseRest();
+        if (isTerminated) {
+            refuseRemaining();
         }
     }
 
-    /** Has the thread do this between two batches, after what was told before. */
-    void tell(Runnable told) {
-        news.add(told);
+    /** Schedules a task to run on the writer thread between batches. Tasks run in submission order. */
+    void schedule(Runnable task) {
+        storeEvents.add(task);
         ready.add(Optional.empty());
     }
 
-    /** Does what was told. On its thread, or before that has started. */
-    void hearNews() {
-        for (Runnable told = news.poll(); told != null; told = news.poll()) {
+    /** Runs the scheduled tasks. Must be called on the writer thread, or before that thread has started. */
+    void runScheduledTasks() {
+        for (Runnable task = storeEvents.poll(); task != null; task = storeEvents.poll()) {
             try {
-                told.run();
-            } catch (RuntimeException | Error defect) {
-                OutOfMemory.endProcessIf(defect);
-                log.error("what the store told was not followed", defect);
+                task.run();
+            } catch (RuntimeException | Error error) {
+                OutOfMemory.exitIfOutOfMemory(error);
+                log.error("failed to handle an event from the store", error);
             }
         }
     }
 
     private void run() {
         while (!isClosed || !ready.isEmpty()) {
-            checkIn.here();
+            heartbeat.beat();
             try {
                 turn(IDLE_MILLIS);
             } catch (InterruptedException e) {
-                log.warn("the registry's writer was interrupted; it finishes what is waiting");
+                log.warn("the registry writer was interrupted; it will finish the queued commands and then stop");
                 isClosed = true;
             }
         }
-        isOver = true;
-        refuseRest();
+        isTerminated = true;
+        refuseRemaining();
     }
 
-    /** Executes what is waiting, or waits for it that long. */
+    /** Executes one round of queued commands, waiting up to {@code idleMillis} if there are none. */
     void turn(long idleMillis) throws InterruptedException {
         Optional<NamespaceRegistry> first = ready.poll(idleMillis, TimeUnit.MILLISECONDS);
-        hearNews();
-        if (doubtful != null) {
-            CheckIn.whileWaitingFor(DISK, this::settle);
+        runScheduledTasks();
+        if (inDoubt != null) {
+            ThreadHeartbeat.whileWaitingFor(DISK, this::resolveInDoubt);
         }
         if (first != null) {
             List<Optional<NamespaceRegistry>> woken = new ArrayList<>(List.of(first));
             ready.drainTo(woken, NAMESPACES_PER_BATCH - 1);
             write(woken.stream().flatMap(Optional::stream).toList());
-        } else if (doubtful == null && !health.isWritable()) {
-            CheckIn.whileWaitingFor(DISK, this::probe);
+        } else if (inDoubt == null && !health.isWritable()) {
+            ThreadHeartbeat.whileWaitingFor(DISK, this::probe);
         }
     }
 
     private void write(List<NamespaceRegistry> turn) {
         List<Decision> decisions = new ArrayList<>();
-        List<Batch> rest = new ArrayList<>();
+        List<Batch> remaining = new ArrayList<>();
         try {
             turn.forEach(namespace -> decide(namespace, decisions));
-            rest.addAll(Batch.pack(decisions, store.limits()));
-            while (!rest.isEmpty()) {
-                commitAndApply(rest.get(0));
-                rest.remove(0);
+            remaining.addAll(Batch.pack(decisions, store.limits()));
+            while (!remaining.isEmpty()) {
+                commitAndApply(remaining.get(0));
+                remaining.remove(0);
             }
         } catch (RefusedException refused) {
-            rest.stream().filter(batch -> batch != doubtful).forEach(batch -> refuse(batch, refused));
-        } catch (RuntimeException | Error defect) {
-            OutOfMemory.endProcessIf(defect);
-            // Any other defect: this thread is shared, and the callers must get an answer.
-            log.error("a batch failed; the next one follows", defect);
-            decisions.forEach(decision -> decision.fail(defect));
+            remaining.stream().filter(batch -> batch != inDoubt).forEach(batch -> refuse(batch, refused));
+        } catch (RuntimeException | Error error) {
+            OutOfMemory.exitIfOutOfMemory(error);
+            // Catch unexpected errors, because this thread is shared by all tenants and must keep running, and every
+            // caller must get a reply.
+            log.error("a batch of commands failed unexpectedly; continuing with the next batch", error);
+            decisions.forEach(decision -> decision.fail(error));
         } finally {
-            turn.forEach(NamespaceRegistry::decided);
+            turn.forEach(NamespaceRegistry::finishTurn);
         }
     }
 
     private void refuse(Batch batch, RefusedException refused) {
-        if (doubtful == null) {
+        if (inDoubt == null) {
             batch.fail(refused);
         } else {
             batch.failCallers(refused);
-            afterDoubtful.add(batch);
+            batchesAfterInDoubt.add(batch);
         }
     }
 
-    /** Decides a few commands of a namespace, each on the state that the one before leaves. */
+    /**
+     * Computes the changes of up to {@code COMMANDS_PER_TURN} queued commands of a namespace. Each command sees the
+     * uncommitted changes of the commands before it.
+     */
     private void decide(NamespaceRegistry namespace, List<Decision> decisions) {
         NamespaceState state = namespace.state();
-        for (Pending<?> pending : namespace.take(TURN)) {
-            if (!namespace.isDecidedHere()) {
-                pending.reply().completeExceptionally(NamespaceRegistry.decidedElsewhere());
-            } else if (doubtful != null) {
+        for (Pending<?> pending : namespace.dequeue(COMMANDS_PER_TURN)) {
+            if (!namespace.isOwner()) {
+                pending.reply().completeExceptionally(NamespaceRegistry.notOwner());
+            } else if (inDoubt != null) {
                 pending.reply().completeExceptionally(notDurable());
             } else {
                 Decision decision = Decision.of(namespace, pending, state);
@@ -187,51 +209,53 @@ final class RegistryWriter implements AutoCloseable {
     private void commitAndApply(Batch batch) {
         List<NamespaceChanges> changes = batch.changes();
         if (!changes.isEmpty()) {
-            CheckIn.whileWaitingFor(DISK, () -> commit(batch, changes));
+            ThreadHeartbeat.whileWaitingFor(DISK, () -> commit(batch, changes));
         }
         finish(batch);
     }
 
     private void finish(Batch batch) {
         batch.apply(listeners);
-        batch.objections().forEach(audit::refused);
-        batch.answer();
+        batch.rejections().forEach(audit::recordRefusal);
+        batch.reply();
     }
 
     private void commit(Batch batch, List<NamespaceChanges> changes) {
-        health.begins();
+        health.attemptStarted();
         try {
             if (health.failure().isPresent()) {
-                store.probe(); // record nothing that cannot be committed
+                // The last write failed. Check the store first, to avoid writing audit entries for changes that the
+                // store cannot accept.
+                store.probe();
             }
-            record(batch.outcomes());
+            writeAudit(batch.outcomes());
             commit(changes);
             health.succeeded();
         } catch (RefusedException e) {
             throw e;
         } catch (CommitInDoubtException e) {
             health.failed(e);
-            doubtful = batch;
+            inDoubt = batch;
             batch.failCallers(notDurable());
             throw notDurable();
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             health.failed(e);
             throw notDurable();
         }
     }
 
     private static RefusedException notDurable() {
-        return Refusal.STORE_UNAVAILABLE.because("the change could not be made durable; try again");
+        return Refusal.STORE_UNAVAILABLE.because("the change could not be written to the store; try again");
     }
 
-    private void record(List<CommandOutcome> outcomes) {
+    private void writeAudit(List<CommandOutcome> outcomes) {
         try {
-            audit.intend(outcomes);
+            audit.recordIntent(outcomes);
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             health.failed(e);
-            throw Refusal.AUDIT_UNAVAILABLE.because("the change could not be put on record; try again");
+            throw Refusal.AUDIT_UNAVAILABLE.because("the change could not be written to the audit log; try again");
         }
     }
 
@@ -241,19 +265,22 @@ final class RegistryWriter implements AutoCloseable {
         } catch (CommitInDoubtException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             audit.retract();
             throw e;
         }
     }
 
-    /** Asks for the outcome of the commit in doubt, and does what belongs to it. */
-    private void settle() {
-        Batch batch = Objects.requireNonNull(doubtful);
-        health.begins();
+    /**
+     * Queries the store for the outcome of the in-doubt commit. Applies the batch if the commit succeeded; otherwise
+     * records the failure in the audit log and fails the batch.
+     */
+    private void resolveInDoubt() {
+        Batch batch = Objects.requireNonNull(inDoubt);
+        health.attemptStarted();
         try {
-            boolean isCommitted = store.settle();
-            doubtful = null;
+            boolean isCommitted = store.resolveCommit();
+            inDoubt = null;
             health.succeeded();
             if (isCommitted) {
                 finish(batch);
@@ -261,31 +288,34 @@ final class RegistryWriter implements AutoCloseable {
                 audit.retract();
                 batch.fail(notDurable());
             }
-            afterDoubtful.forEach(refused -> refused.fail(notDurable()));
-            afterDoubtful.clear();
+            batchesAfterInDoubt.forEach(refused -> refused.fail(notDurable()));
+            batchesAfterInDoubt.clear();
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             health.failed(e);
         }
     }
 
-    /** Without writes in progress, nothing else would detect that the store works again. */
+    /**
+     * Checks whether the audit log and the store are writable again after a failure. Without this check, an idle
+     * gateway would not notice the recovery until the next write.
+     */
     private void probe() {
-        health.begins();
+        health.attemptStarted();
         try {
             audit.probe();
             store.probe();
             health.succeeded();
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             health.failed(e);
         }
     }
 
-    private void refuseRest() {
+    private void refuseRemaining() {
         for (Optional<NamespaceRegistry> woken = ready.poll(); woken != null; woken = ready.poll()) {
             woken.stream()
-                    .flatMap(namespace -> namespace.take(Integer.MAX_VALUE).stream())
+                    .flatMap(namespace -> namespace.dequeue(Integer.MAX_VALUE).stream())
                     .forEach(pending -> pending.reply()
                             .completeExceptionally(Refusal.SHUTTING_DOWN.because("the gateway is shutting down")));
         }
@@ -294,11 +324,13 @@ final class RegistryWriter implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        ready.add(Optional.empty()); // wakes the thread
+        ready.add(Optional.empty()); // Wake the writer thread so that it notices the shutdown.
         try {
-            thread.join(LAST_BATCHES.toMillis());
+            thread.join(SHUTDOWN_TIMEOUT.toMillis());
             if (thread.isAlive()) {
-                log.error("the store did not finish within {}; what waits for it is not committed", LAST_BATCHES);
+                log.error(
+                        "shutdown timed out after {} waiting for a store write; queued changes were not committed",
+                        SHUTDOWN_TIMEOUT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,16 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Removes a node, at its own request or an operator's.
+ * Removes a node, at the request of the node itself or of an operator.
  *
- * @param incarnationNumber the session to end; 0: the implicit one
- * @param anySession whether to end any current session, as an operator may
- * @param now the wall clock, for display
+ * @param incarnationNumber the incarnation (session id) of the session to end, or 0 if the request had none
+ * @param byOperator true if an operator requested the removal. An operator may remove a failed node, and may pass
+ *     incarnation 0 to match any session of the node
+ * @param now the wall-clock time, for display
  */
-public record RemoveNode(NodeId id, long incarnationNumber, boolean anySession, Instant now)
+public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, Instant now)
         implements Command<RemoveNode.Removal> {
 
-    /** @param found whether the node was there to remove */
+    /** @param found whether a matching node existed and was removed */
     public record Removal(boolean found, NamespaceState state) {}
 
     @Override
@@ -25,13 +26,13 @@ public record RemoveNode(NodeId id, long incarnationNumber, boolean anySession, 
     }
 
     @Override
-    public Map<String, Object> asked() {
+    public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
     }
 
     @Override
     public Removal decide(Draft draft) {
-        Optional<Node> found = draft.state().node(id).filter(this::isMeant);
+        Optional<Node> found = draft.state().node(id).filter(this::isTarget);
         found.ifPresent(node -> {
             draft.drop(
                     id,
@@ -43,8 +44,8 @@ public record RemoveNode(NodeId id, long incarnationNumber, boolean anySession, 
         return new Removal(found.isPresent(), draft.state());
     }
 
-    private boolean isMeant(Node node) {
-        boolean named = node.session().incarnation().isNamedBy(incarnationNumber);
-        return anySession ? incarnationNumber == 0 || named : node.isLive() && named;
+    private boolean isTarget(Node node) {
+        boolean incarnationMatches = node.session().incarnation().matches(incarnationNumber);
+        return byOperator ? incarnationNumber == 0 || incarnationMatches : node.isLive() && incarnationMatches;
     }
 }

@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reports the leader of a namespace (L1 to L4). The first accepted report confirms the bootstrap (B3); reports by
- * members of an earlier epoch are refused, as they do not concern this cluster.
+ * Handles a node's report of which node is the leader (L1 to L4). The first accepted report also confirms that the
+ * cluster has been bootstrapped (B3). A report is refused if its sender registered in an earlier bootstrap epoch,
+ * because such a report describes a previous cluster.
  *
- * @param incarnationNumber the reporter's session; 0: the implicit one
- * @param term 1 or more; 0: not given
- * @param now the wall clock, for display
+ * @param incarnationNumber the incarnation (session id) of the reporting node, or 0 if the request had none
+ * @param term the Raft term, 1 or more, or 0 if the report has none
+ * @param now the wall-clock time, for display
  */
 public record ReportLeader(NodeId reporter, long incarnationNumber, NodeId leader, long term, Instant now)
         implements Command<ReportLeader.Report> {
 
-    /** @param message on failure, what would have been accepted */
+    /** @param message the reason why the report was refused, or empty if the report was accepted */
     public record Report(boolean accepted, String message, NamespaceState state) {}
 
     @Override
@@ -28,33 +29,42 @@ public record ReportLeader(NodeId reporter, long incarnationNumber, NodeId leade
     }
 
     @Override
-    public Map<String, Object> asked() {
+    public Map<String, Object> parameters() {
         return Map.of("leader", leader.value(), "incarnation", Incarnation.unsigned(incarnationNumber), "term", term);
     }
 
     @Override
-    public Optional<String> objection(Report report) {
+    public Optional<String> rejection(Report report) {
         return report.accepted() ? Optional.empty() : Optional.of(report.message());
     }
 
     @Override
     public Report decide(Draft draft) {
         NamespaceState before = draft.state();
-        Optional<Node> by = before.live(reporter)
-                .filter(node -> node.session().incarnation().isNamedBy(incarnationNumber));
-        if (by.isEmpty()) {
-            return new Report(false, "node " + reporter + ": not registered in this session", before);
+        Optional<Node> reportingNode = before.live(reporter)
+                .filter(node -> node.session().incarnation().matches(incarnationNumber));
+        if (reportingNode.isEmpty()) {
+            return new Report(
+                    false,
+                    "node " + reporter
+                            + " is not registered, or is registered with a different incarnation than the one in the request",
+                    before);
         }
-        Optional<Node> named = before.live(leader);
-        if (named.isEmpty()) {
-            return new Report(false, "leader_id: " + leader + " (expected: a registered node)", before);
+        Optional<Node> reportedLeader = before.live(leader);
+        if (reportedLeader.isEmpty()) {
+            return new Report(
+                    false, "leader_id: node " + leader + " is not registered, so it cannot be the leader", before);
         }
         long epoch = before.bootstrap().epoch();
-        if (by.get().epoch() != epoch || named.get().epoch() != epoch) {
-            return new Report(false, "epoch: registered before epoch " + epoch + " (expected: register anew)", before);
+        if (reportingNode.get().epoch() != epoch || reportedLeader.get().epoch() != epoch) {
+            return new Report(
+                    false,
+                    "either the reporting node or the reported leader registered before the last bootstrap reset;"
+                            + " whichever node did so must register again in the current epoch (" + epoch + ")",
+                    before);
         }
-        LeaderVerdict verdict =
-                before.leader().judge(new LeaderClaim(reporter, named.get().session(), term, now));
+        LeaderVerdict verdict = before.leader()
+                .evaluate(new LeaderClaim(reporter, reportedLeader.get().session(), term, now));
         draft.set(verdict.after());
         if (verdict.accepted()) {
             draft.set(before.bootstrap().asConfirmed());

@@ -2,18 +2,20 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.namespace.Incarnation;
 
-/** How a registration session ended, kept so that it cannot be revived (T2). */
+/** Records how a session ended, so that the session cannot be revived (T2). */
 public record SessionEnd(Incarnation incarnation, Reason reason) {
 
-    /** Why a session ended; on the wire, the {@code SessionEnd} constant of the same name. */
+    /**
+     * The reason why a session ended. Each value maps to the protocol's {@code SessionEnd} constant of the same name.
+     */
     public enum Reason {
-        /** The node registered again. */
+        /** The node registered again with a new session. */
         REPLACED,
-        /** Its lease expired. */
+        /** The session's lease expired. */
         EXPIRED,
-        /** Removed by the node itself or by an operator. */
+        /** The node deregistered, or an operator removed it. */
         REMOVED,
-        /** An operator reset the bootstrap. */
+        /** An operator reset the namespace's bootstrap state. */
         RESET
     }
 }

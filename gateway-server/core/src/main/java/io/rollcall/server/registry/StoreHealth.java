@@ -10,24 +10,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether changes can be made durable now, in the audit log and in the store. Used by health checks, the console
- * and the sweep; reads and heartbeats do not depend on it.
+ * Tracks whether changes can currently be made durable, in both the audit log and the store. Health checks, the console
+ * and lease expiry consult this status. Reads and heartbeats keep working even when changes cannot be made durable.
  *
- * <p>Threads: the registry's writer updates it, any thread reads.
+ * <p>Only the registry's writer thread updates the status. Any thread may read it.
  */
 public final class StoreHealth {
     private static final Logger log = LoggerFactory.getLogger(StoreHealth.class);
 
-    /** A commit that takes longer counts as failed. */
+    /** The store is considered unwritable while a commit has been running for longer than this many nanoseconds. */
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Clock clock;
     private final LongSupplier nanos;
     private volatile @Nullable Failure failure;
-    private volatile @Nullable Long began;
+    private volatile @Nullable Long attemptStartNanos;
 
     /**
-     * @param clock for the start of a failure; for display only
+     * @param clock the wall clock, used only to display when a failure began
      * @param nanos the monotonic clock
      */
     StoreHealth(Clock clock, LongSupplier nanos) {
@@ -36,41 +36,43 @@ public final class StoreHealth {
     }
 
     /**
-     * The state in which changes are refused.
+     * An ongoing failure to write changes durably. While it lasts, the gateway refuses changes.
      *
-     * @param why a sentence for the operator
+     * @param reason an explanation for the operator
      */
-    public record Failure(Instant since, String why) {}
+    public record Failure(Instant since, String reason) {}
 
-    /** Returns whether the last attempt succeeded and none is stuck. */
+    /** Returns whether the last write attempt succeeded and no attempt is currently stalled. */
     public boolean isWritable() {
-        Long since = began;
+        Long since = attemptStartNanos;
         return failure == null && (since == null || nanos.getAsLong() - since < STALLED_NANOS);
     }
 
-    /** Returns since when and why changes are refused; empty if they are not. */
+    /** Returns the ongoing failure, or empty if there is none. */
     public Optional<Failure> failure() {
         return Optional.ofNullable(failure);
     }
 
-    void begins() {
-        began = nanos.getAsLong();
+    void attemptStarted() {
+        attemptStartNanos = nanos.getAsLong();
     }
 
     void succeeded() {
-        began = null;
-        Failure over = failure;
-        if (over != null) {
+        attemptStartNanos = null;
+        Failure previous = failure;
+        if (previous != null) {
             failure = null;
-            log.info("changes can be stored again, after {}", Duration.between(over.since(), clock.instant()));
+            log.info(
+                    "the store is accepting changes again; the outage lasted {}",
+                    Duration.between(previous.since(), clock.instant()));
         }
     }
 
     void failed(Throwable e) {
-        began = null;
+        attemptStartNanos = null;
         if (failure == null) {
             failure = new Failure(clock.instant(), String.valueOf(e.getMessage()));
-            log.error("changes cannot be stored; they are refused, reads and heartbeats go on", e);
+            log.error("changes cannot be stored and will be refused; reads and heartbeats continue to work", e);
         }
     }
 }

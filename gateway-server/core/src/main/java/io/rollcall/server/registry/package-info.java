@@ -1,4 +1,7 @@
-/** The registry of nodes and the founding of clusters: decide, commit, apply. */
+/**
+ * The node registry and cluster bootstrap. Every command goes through three steps: decide (compute the command's
+ * changes), commit (write the changes to the store), and apply (update the state in memory).
+ */
 @NullMarked
 package io.rollcall.server.registry;
 

@@ -7,30 +7,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles SIGHUP, by which administrators make a daemon reload its files. Unhandled, it would end the JVM, also during
- * startup; so a signal that arrives before {@link #then} is kept.
+ * Handles SIGHUP, the conventional signal for making a daemon reload its files. An unhandled SIGHUP would terminate the
+ * JVM, even during startup, so the handler is installed early. A signal that arrives before {@link #setAction} is
+ * called remains pending.
  *
- * <p>Uses reflection: the JDK has no other API for signals, and the compiler's warning about this one cannot be
- * suppressed, so a build with warnings as errors would fail. Thread-safe.
+ * <p>This class accesses {@code sun.misc.Signal}, the JDK's only signal API, by reflection. Using that API directly
+ * causes a compiler warning that cannot be suppressed, and the build treats warnings as errors. Thread-safe.
  */
 public final class HangUpSignal {
     private static final Logger log = LoggerFactory.getLogger(HangUpSignal.class);
 
     private @Nullable Runnable action; // guarded by this
-    private boolean isWaiting; // guarded by this
+    private boolean isPending; // guarded by this
     private boolean isIgnored;
 
     HangUpSignal() {}
 
-    /** Installs the handler for the rest of the process, in place of the previous one. */
+    /** Installs a SIGHUP handler for the lifetime of the process, replacing any previous handler. */
     public static HangUpSignal listen() {
         HangUpSignal signal = new HangUpSignal();
-        signal.isIgnored = isIgnoredAfter(signal::raised);
+        signal.isIgnored = installHandler(signal::handleSignal);
         return signal;
     }
 
-    /** @return whether the process was started with SIGHUP ignored (nohup), which the JVM leaves so */
-    private static boolean isIgnoredAfter(Runnable onSignal) {
+    /**
+     * Installs the SIGHUP handler. Returns true if the process was started with SIGHUP ignored (for example by
+     * {@code nohup}), in which case the JVM keeps ignoring the signal.
+     */
+    private static boolean installHandler(Runnable onSignal) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -46,34 +50,39 @@ public final class HangUpSignal {
                                     HangUpSignal.class.getClassLoader(), new Class<?>[] {handler}, handling));
             return handler.getField("SIG_IGN").get(null).equals(before);
         } catch (ReflectiveOperationException e) {
-            log.warn("SIGHUP cannot be heard here; files are taken all the same when they change: {}", e.toString());
+            log.warn(
+                    "cannot install a SIGHUP handler; changed files are still reloaded automatically: {}",
+                    e.toString());
             return false;
         }
     }
 
-    /** Returns whether signals are never received, since the process was started with SIGHUP ignored. */
+    /** Returns whether the process was started with SIGHUP ignored, in which case the signal is never received. */
     public boolean isIgnored() {
         return isIgnored;
     }
 
-    /** Called on a thread of the JVM. Several signals before {@link #then} count as one. */
-    synchronized void raised() {
+    /**
+     * Handles one SIGHUP by running the action that was passed to {@link #setAction}. If there is no action yet, marks
+     * the signal as pending. Several pending signals count as one. Called on a JVM signal thread.
+     */
+    synchronized void handleSignal() {
         if (action == null) {
-            isWaiting = true;
+            isPending = true;
         } else {
             action.run();
         }
     }
 
     /**
-     * Runs the action for each later signal, and at once if one is pending.
+     * Sets the action to run on each SIGHUP. If a signal is already pending, also runs the action immediately.
      *
-     * @param action must return at once
+     * @param action the action, which must not block
      */
-    synchronized void then(Runnable action) {
+    synchronized void setAction(Runnable action) {
         this.action = action;
-        if (isWaiting) {
-            isWaiting = false;
+        if (isPending) {
+            isPending = false;
             action.run();
         }
     }

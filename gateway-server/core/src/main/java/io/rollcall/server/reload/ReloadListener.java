@@ -3,29 +3,29 @@ package io.rollcall.server.reload;
 import io.rollcall.server.alarm.Alarm;
 import java.util.Map;
 
-/** Receives whether changed files were applied or refused. Called on the reloader's thread; must not wait. */
+/** Receives the outcome of each reload. Called on the reloader thread, and must not block. */
 public interface ReloadListener {
-    /** Does nothing. */
-    ReloadListener NOBODY = new ReloadListener() {
+    /** A listener that ignores all events. */
+    ReloadListener NO_OP = new ReloadListener() {
         @Override
-        public void taken(Alarm.Subject what, Map<String, String> hashes) {}
+        public void applied(Alarm.Subject subject, Map<String, String> hashes) {}
 
         @Override
-        public void refused(Alarm.Subject what, String why) {}
+        public void refused(Alarm.Subject subject, String reason) {}
     };
 
     /**
-     * Called when the changed files are in force.
+     * Called after the changed files have been applied.
      *
      * @param hashes the SHA-256 of each file, by file name
      */
-    void taken(Alarm.Subject what, Map<String, String> hashes);
+    void applied(Alarm.Subject subject, Map<String, String> hashes);
 
     /**
-     * Called when the changed files cannot be used and the old content stays in force. Called once for each reason,
-     * however many retries follow.
+     * Called when the changed files cannot be used, so the previous content remains active. Called once for each
+     * distinct reason, regardless of the number of retries.
      *
-     * @param why names the file, quotes no secret
+     * @param reason the error message, which names the file and contains no secret
      */
-    void refused(Alarm.Subject what, String why);
+    void refused(Alarm.Subject subject, String reason);
 }

@@ -3,9 +3,9 @@ package io.rollcall.server.reload;
 import io.rollcall.server.alarm.Alarms;
 
 /**
- * The recipients of reports about changed files.
+ * The destinations to which the outcome of a reload is reported.
  *
- * @param alarms raised while files cannot be used
- * @param listener notified of each change once
+ * @param alarms the gateway's alarms. A failed reload raises an alarm, which stays active until the files can be used.
+ * @param listener the listener that is notified when a reload succeeds or fails
  */
 public record ReloadReports(Alarms alarms, ReloadListener listener) {}

@@ -4,25 +4,28 @@ import io.rollcall.server.config.GatewayConfig;
 import java.util.List;
 
 /**
- * A part of the gateway that applies changes at runtime. Its owner creates it, {@link Reloader} calls it, on the
- * reloader's thread only.
+ * A gateway component that can apply a changed configuration or changed credential files without a restart.
+ * {@link Reloader} polls the files once a second, and calls all methods of this interface on the reloader thread.
  */
 @FunctionalInterface
 public interface Reloadable {
     /**
-     * Applies its part of a changed configuration. Must be idempotent: if another part fails, all are called again at
-     * the next check.
+     * Applies the settings of a changed configuration that are relevant to this component. Must be idempotent: if any
+     * component throws, the reloader calls this method again on all components at its next poll.
      */
     void configure(GatewayConfig changed);
 
-    /** Returns the files that it reloads on change, each group checked separately. */
+    /** Returns the groups of files that this component reloads when they change. Each group is checked separately. */
     default List<WatchedFiles> files() {
         return List.of();
     }
 
-    /** Starts to fetch what does not come from files; does not wait. Called on SIGHUP. */
+    /** Starts fetching remote resources, such as signing keys, without blocking. Called on SIGHUP. */
     default void fetch() {}
 
-    /** Raises or clears alarms about expiry dates of what is in force. Called at every check. */
-    default void checkDates() {}
+    /**
+     * Raises or clears alarms about expired certificates and revocation lists. Called each time the reloader polls the
+     * files.
+     */
+    default void checkExpiry() {}
 }

@@ -1,13 +1,13 @@
 package io.rollcall.server.reload;
 
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.reload.WatchedFiles.Outcome;
-import io.rollcall.server.watchdog.CheckIn;
 import io.rollcall.server.watchdog.OutOfMemory;
 import io.rollcall.server.watchdog.SharedTimer;
+import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,127 +20,134 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies changed configuration and credential files without a restart.
  *
+ * <p>When the configuration file changes, each {@link Reloadable} component applies its new settings. The components
+ * also watch groups of credential files, for example:
+ *
  * <pre>
- *   configuration file ──► each {@link Reloadable} takes what concerns it, then each looks at its own files:
- *   alpha's bundle, CRL, keys ──► alpha's trust policy     each of them all or nothing: what is bad leaves the old
- *   beta's bundle, CRL, keys ───► beta's trust policy      in force, and raises an alarm
- *   certificate and key ────────► nodes' port and console
+ *   group of files                                what a change updates
+ *   a namespace's CA bundle, CRL, signing keys    how that namespace's callers are authenticated
+ *   the server certificate and its key            TLS on the node port and the console
  * </pre>
  *
- * A change is in force two checks after it was written: about two seconds. SIGHUP reloads everything at once.
+ * Each group is applied atomically. If a group is invalid, its previous version remains active and an alarm is raised.
  *
- * <p>Threads: a dedicated thread checks and applies.
+ * <p>Files are checked once a second. A change is applied within two checks, or about two seconds. SIGHUP reloads
+ * everything immediately.
+ *
+ * <p>A dedicated thread runs all checks and applies all changes.
  */
 public final class Reloader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Reloader.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
-    private static final WatchedFiles.Words CONFIGURATION =
-            new WatchedFiles.Words("its changed configuration file cannot be used", "all of it stays as it was before");
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final WatchedFiles.AlarmText INVALID_CONFIG_ALARM = new WatchedFiles.AlarmText(
+            "the changed configuration file cannot be used", "the previous configuration remains active");
 
     private final ReloadReports reports;
-    private final List<Reloadable> parts;
+    private final List<Reloadable> components;
     private final SharedTimer thread = new SharedTimer("gateway-reload");
-    private final GatewayConfig started;
-    private GatewayConfig wanted;
-    private List<String> ignored = List.of();
+    private final GatewayConfig startupConfig;
+    private GatewayConfig appliedConfig;
+    private List<String> pendingRestart = List.of();
     private @Nullable WatchedFiles configuration;
 
     /**
      * @param config the configuration at startup
-     * @param reports for the configuration file
-     * @param parts called in this order
+     * @param reports receives the outcome of reloading the configuration file
+     * @param components the components to reload, which are called in this order
      */
-    public Reloader(GatewayConfig config, ReloadReports reports, List<Reloadable> parts) {
-        this.started = config;
-        this.wanted = config;
+    public Reloader(GatewayConfig config, ReloadReports reports, List<Reloadable> components) {
+        this.startupConfig = config;
+        this.appliedConfig = config;
         this.reports = reports;
-        this.parts = List.copyOf(parts);
+        this.components = List.copyOf(components);
     }
 
     /** Starts to check the files every second. */
     public Reloader start() {
-        long period = BETWEEN_LOOKS.toMillis();
-        var unused = thread.scheduleWithFixedDelay(this::look, period, period, TimeUnit.MILLISECONDS);
+        long period = CHECK_INTERVAL.toMillis();
+        var unused = thread.scheduleWithFixedDelay(this::check, period, period, TimeUnit.MILLISECONDS);
         return this;
     }
 
-    /** Returns the check-in of its thread. */
-    public CheckIn checkIn() {
-        return thread.checkIn();
+    /** Returns the heartbeat that the watchdog monitors to detect whether the reloader thread hangs. */
+    public ThreadHeartbeat heartbeat() {
+        return thread.heartbeat();
     }
 
-    /** Also applies changes of the configuration file, and handles SIGHUP. */
-    public void follow(ConfigSource source, HangUpSignal hangUp) {
+    /** Adds the configuration file to the watched files, and starts handling SIGHUP. */
+    public void watchConfig(ConfigSource source, HangUpSignal hangUp) {
         thread.execute(() -> watch(source));
-        hangUp.then(() -> thread.execute(this::takeAll));
+        hangUp.setAction(() -> thread.execute(this::reloadAll));
     }
 
     void watch(ConfigSource source) {
         Path file = source.file();
         if (file != null) {
             configuration = new WatchedFiles(
-                    FileWatch.untaken(List.of(file)),
+                    FileWatch.notLoaded(List.of(file)),
                     reports,
-                    Subject.of(Matter.CONFIGURATION),
-                    () -> CONFIGURATION,
+                    Subject.of(AlarmType.CONFIGURATION),
+                    () -> INVALID_CONFIG_ALARM,
                     () -> configure(source.read()));
         }
     }
 
-    void look() {
+    void check() {
         if (configuration != null) {
-            guarded(configuration::look);
+            runCatchingErrors(configuration::check);
         }
-        eachFiles(WatchedFiles::look);
-        parts.forEach(part -> guarded(part::checkDates));
+        forEachFileGroup(WatchedFiles::check);
+        components.forEach(component -> runCatchingErrors(component::checkExpiry));
     }
 
-    /** Reloads everything, changed or not. */
-    void takeAll() {
-        log.info("SIGHUP: reading all files again, and fetching keys");
-        parts.forEach(part -> guarded(part::fetch));
+    /** Reloads all files, whether or not they have changed. */
+    void reloadAll() {
+        log.info("SIGHUP: reloading all files and fetching signing keys");
+        components.forEach(component -> runCatchingErrors(component::fetch));
         if (configuration != null) {
-            guarded(configuration::takeNow);
+            runCatchingErrors(configuration::reloadNow);
         }
-        eachFiles(WatchedFiles::takeNow);
+        forEachFileGroup(WatchedFiles::reloadNow);
     }
 
-    private void eachFiles(Consumer<WatchedFiles> step) {
-        for (Reloadable part : parts) {
-            part.files().forEach(files -> guarded(() -> step.accept(files)));
+    private void forEachFileGroup(Consumer<WatchedFiles> step) {
+        for (Reloadable component : components) {
+            component.files().forEach(files -> runCatchingErrors(() -> step.accept(files)));
         }
     }
 
-    private void guarded(Runnable step) {
-        thread.checkIn().here(); // after each step, since all together may take long
+    private void runCatchingErrors(Runnable step) {
+        // Send a watchdog heartbeat before each step, so that a long reload is not mistaken for a hang.
+        thread.heartbeat().beat();
         try {
             step.run();
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            // Any other defect: it must not affect the other steps.
-            log.error("a look at changed files failed; the next one follows", e);
+            OutOfMemory.exitIfOutOfMemory(e);
+            // Log and continue, so that an unexpected failure in one step does not prevent the other steps from
+            // running.
+            log.error("unexpected error while checking for changed files; retrying at the next check", e);
         }
     }
 
     private Outcome configure(GatewayConfig changed) {
-        if (changed.equals(wanted)) {
-            return Outcome.SAME;
+        if (changed.equals(appliedConfig)) {
+            return Outcome.UNCHANGED;
         }
-        warnOfRestart(started.whatNeedsARestart(changed));
-        parts.forEach(part -> part.configure(changed));
-        wanted = changed; // last: if a part fails, the next check repeats all of them
-        log.info("the changed configuration file is in force");
-        return Outcome.TAKEN;
+        warnIfRestartNeeded(startupConfig.settingsRequiringRestart(changed));
+        components.forEach(component -> component.configure(changed));
+        // Record the configuration as applied only now. If a component threw above, the next check tries again.
+        appliedConfig = changed;
+        log.info("reloaded the configuration file");
+        return Outcome.APPLIED;
     }
 
-    private void warnOfRestart(List<String> names) {
-        if (!names.isEmpty() && !names.equals(ignored)) {
-            log.warn("the configuration file changes {}: this needs a restart, until then the old stays", names);
+    private void warnIfRestartNeeded(List<String> names) {
+        if (!names.isEmpty() && !names.equals(pendingRestart)) {
+            log.warn("changes to {} need a restart; the previous values remain active until then", names);
         }
-        ignored = names;
+        pendingRestart = names;
     }
 
-    /** Stops reloading. */
     @Override
     public void close() {
         thread.shutdownNow();

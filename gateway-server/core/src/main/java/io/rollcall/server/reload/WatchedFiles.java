@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group of files that is reloaded as a whole or not at all. While its content cannot be used, the previous content
- * stays in force and an alarm says why (I3); each check tries again, since the cause may lie elsewhere or pass with
- * time.
+ * A group of files that is reloaded atomically. If the changed files cannot be used, the previous content remains
+ * active and an alarm gives the reason (I3). A failed reload is retried at every periodic check even if the files have
+ * not changed again, because the cause may be temporary or unrelated to the files' content.
  *
  * <p>Used by one thread at a time.
  */
@@ -23,119 +23,129 @@ public final class WatchedFiles {
     private final FileWatch watch;
     private final ReloadReports reports;
     private final Alarm.Subject subject;
-    private final Supplier<Words> words;
-    private final Taking taking;
+    private final Supplier<AlarmText> alarmText;
+    private final Loader loader;
     private boolean isPending;
 
-    /** The texts of an alarm apart from the reason. */
-    public record Words(String what, String consequence) {}
+    /**
+     * The text of the alarm that is raised when a reload fails. An alarm states a problem, its consequence and a
+     * suggested remedy. The remedy is not stored here, because it is taken from the reload's error message.
+     */
+    public record AlarmText(String problem, String consequence) {}
 
     /** The result of a reload. */
     public enum Outcome {
-        TAKEN,
-        /** The content is in force already. */
-        SAME,
-        /** Try again at the next check. */
-        NOT_YET
+        APPLIED,
+        /** Nothing was applied, because the content of the files is already active. */
+        UNCHANGED,
+        /** The content cannot be applied yet. The reload is retried at the next check, and no alarm is raised. */
+        RETRY
     }
 
-    /** Puts the content of the files in force. */
+    /** Loads the files and activates their content. */
     @FunctionalInterface
-    public interface Taking {
+    public interface Loader {
         /**
-         * Loads and applies the files, all or nothing.
+         * Loads and applies the files atomically.
          *
-         * @throws IOException or IllegalArgumentException or ConfigException if they cannot be used; the message names
-         *     the file and what to do
+         * @throws IOException if the files cannot be used. IllegalArgumentException and ConfigException are treated the
+         *     same way. The message must name the file and give a remedy.
          */
-        Outcome take() throws IOException;
+        Outcome load() throws IOException;
     }
 
-    private enum Occasion {
+    private enum Trigger {
         START,
         CHANGE,
         SIGHUP
     }
 
     /**
-     * @param subject of the alarm
-     * @param words of the alarm, evaluated when it is raised
+     * @param subject identifies the alarm to raise if a reload fails
+     * @param alarmText supplies the text of that alarm each time it is raised
      */
     public WatchedFiles(
-            FileWatch watch, ReloadReports reports, Alarm.Subject subject, Supplier<Words> words, Taking taking) {
+            FileWatch watch,
+            ReloadReports reports,
+            Alarm.Subject subject,
+            Supplier<AlarmText> alarmText,
+            Loader loader) {
         this.watch = watch;
         this.reports = reports;
         this.subject = subject;
-        this.words = words;
-        this.taking = taking;
+        this.alarmText = alarmText;
+        this.loader = loader;
     }
 
     /**
-     * Loads the files for the first time, before the checks start. Unusable files are refused as at any later check.
+     * Loads the files for the first time, before periodic checks start. If the files cannot be used, an alarm is
+     * raised, just as for a failed reload.
      *
-     * @throws StartRefusedException if the gateway must not start with them
+     * @throws StartRefusedException if the files have an error that must prevent startup
      */
-    public void takeFirst() {
-        take(Occasion.START);
+    public void loadInitially() {
+        load(Trigger.START);
     }
 
     /** Reloads the files if they changed or a reload is still pending. */
-    void look() {
+    void check() {
         boolean isDue = watch.isDue();
-        if (isDue || (isPending && !watch.isMoving())) {
-            take(Occasion.CHANGE);
+        if (isDue || (isPending && !watch.isChanging())) {
+            load(Trigger.CHANGE);
         }
     }
 
-    /** Reloads the files as they are now. */
-    void takeNow() {
+    /** Reloads the files immediately, whether or not they have changed. */
+    void reloadNow() {
         var unused = watch.isDue();
-        take(Occasion.SIGHUP);
+        load(Trigger.SIGHUP);
     }
 
-    private void take(Occasion occasion) {
-        watch.taken();
+    private void load(Trigger trigger) {
+        watch.loaded();
         isPending = true;
         try {
-            Outcome outcome = taking.take();
-            if (outcome == Outcome.NOT_YET) {
+            Outcome outcome = loader.load();
+            if (outcome == Outcome.RETRY) {
                 return;
             }
             isPending = false;
-            taken(outcome, occasion);
+            reportSuccess(outcome, trigger);
         } catch (StartRefusedException e) {
-            if (occasion == Occasion.START) {
+            if (trigger == Trigger.START) {
                 throw e;
             }
             refuse(String.valueOf(e.getMessage()));
         } catch (IOException | IllegalArgumentException | ConfigException e) {
-            if (!OpenFilesAlarm.raiseIfRanOut(reports.alarms(), e)) { // else the files are fine; retry
+            // If the process has run out of file descriptors, raise a separate alarm instead of reporting a problem
+            // with these files.
+            if (!OpenFilesAlarm.raiseIfExhausted(reports.alarms(), e)) {
                 refuse(String.valueOf(e.getMessage()));
             }
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            log.error("{} could not be taken", subject, e);
-            refuse("the gateway failed on it (" + e.getClass().getSimpleName() + "); its log has the details");
+            OutOfMemory.exitIfOutOfMemory(e);
+            log.error("unexpected error while reloading {}", subject, e);
+            refuse("internal error (" + e.getClass().getSimpleName() + "); see the gateway log for details");
         }
     }
 
-    private void taken(Outcome outcome, Occasion occasion) {
-        boolean isWellAgain = reports.alarms().clear(subject);
-        boolean isChanged = outcome == Outcome.TAKEN && occasion != Occasion.START;
-        if (isChanged || isWellAgain || occasion == Occasion.SIGHUP) {
-            reports.listener().taken(subject, watch.hashes());
+    private void reportSuccess(Outcome outcome, Trigger trigger) {
+        boolean hasRecovered = reports.alarms().clear(subject);
+        boolean isChanged = outcome == Outcome.APPLIED && trigger != Trigger.START;
+        if (isChanged || hasRecovered || trigger == Trigger.SIGHUP) {
+            reports.listener().applied(subject, watch.hashes());
         }
     }
 
-    private void refuse(String why) {
-        Words said = words.get();
-        if (reports.alarms().raise(subject, said.what, said.consequence, why)) {
-            reports.listener().refused(subject, why);
+    private void refuse(String reason) {
+        AlarmText text = alarmText.get();
+        if (reports.alarms().raise(subject, text.problem, text.consequence, reason)) {
+            reports.listener().refused(subject, reason);
         }
     }
 
-    /** Clears its alarm because the files are no longer used. */
-    public void forget() {
+    /** Clears the alarm for these files. Call this method when the files are no longer used. */
+    public void clearAlarm() {
         reports.alarms().clear(subject);
     }
 }

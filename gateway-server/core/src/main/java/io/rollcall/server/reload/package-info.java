@@ -1,4 +1,4 @@
-/** Changes at runtime: detects changed files and applies them. */
+/** Detects changes to configuration and credential files and applies them without a restart. */
 @NullMarked
 package io.rollcall.server.reload;
 

@@ -17,8 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Writes a consistent copy of the store, even while a gateway uses it; started by {@code scripts/backup}. The copy is
- * marked, so that the gateway that first opens it assigns a new registry id: later revisions may differ there.
+ * Writes a consistent backup of the store, even while a gateway is using it. This class is run by
+ * {@code scripts/backup}.
+ *
+ * <p>The file is marked as a backup, so the first gateway that opens it assigns a new registry id. A new id is needed
+ * because the restored registry reuses revision numbers. The original registry may already have used those numbers for
+ * other changes.
  */
 public final class Backup {
     private static final String NO_BACKUP = "No backup was made: ";
@@ -27,105 +31,106 @@ public final class Backup {
 
     private Backup() {}
 
-    /** @param arguments the gateway's directory and the file to write */
+    /** @param arguments the gateway's data directory and the backup file to write */
     public static void main(String[] arguments) {
         Program.run(NO_BACKUP, FAILED, () -> run(arguments));
     }
 
     private static void run(String[] arguments) throws IOException {
         if (arguments.length != 2) {
-            fail("expected the gateway's data directory and the file to write", BAD_ARGUMENTS);
+            fail("expected two arguments, the gateway's data directory and the backup file", BAD_ARGUMENTS);
         }
         try {
             Path file = UserPath.of(arguments[1]).toAbsolutePath();
             copy(UserPath.of(arguments[0]), file);
-            System.out.printf(Locale.ROOT, "%s holds a copy of the store, %,d bytes%n", file, Files.size(file));
+            System.out.printf(Locale.ROOT, "Backup written to %s (%,d bytes)%n", file, Files.size(file));
         } catch (IllegalArgumentException e) {
-            fail("a path has " + e.getMessage(), BAD_ARGUMENTS);
+            fail("invalid path: " + e.getMessage(), BAD_ARGUMENTS);
         }
     }
 
-    private static void fail(String why, int code) {
-        Program.end(NO_BACKUP + why, code);
+    private static void fail(String reason, int code) {
+        Program.exit(NO_BACKUP + reason, code);
     }
 
     /**
-     * Writes the copy. It gets its name once it is complete and on disk.
+     * Writes a backup of the store in a data directory. The file gets its final name only after it is complete and
+     * fsynced.
      *
-     * @throws IOException if there is no store, or the file is there already or cannot be written
+     * @throws IOException if there is no store, or if the backup file already exists or cannot be written
      */
     static void copy(Path dataDir, Path to) throws IOException {
         SqliteLibrary.require();
         DatabaseFile store = DatabaseFile.in(dataDir);
         if (!Files.exists(store.path())) {
-            throw new IOException("there is no " + store.path() + "; name the gateway's data directory");
+            throw new IOException(store.path() + " does not exist; specify the gateway's data directory");
         }
         store.inspect();
-        make(to, unfinished -> copy(store, unfinished));
+        writeAtomically(to, unfinished -> copy(store, unfinished));
     }
 
     /**
-     * Writes a copy of a registry that another store keeps.
+     * Writes a backup of a registry that was read from another store, such as etcd.
      *
-     * @throws IOException as {@link #copy}
+     * @throws IOException if the backup file already exists or cannot be written
      */
     public static void write(Map<NamespaceName, StoredNamespace> namespaces, Path to, SecureRandom random)
             throws IOException {
         SqliteLibrary.require();
-        make(to, unfinished -> {
-            try (Connection connection = Sqlite.connectWithoutLog(unfinished)) {
+        writeAtomically(to, unfinished -> {
+            try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
                 Schema.current().upgrade(connection);
                 Sqlite.inTransaction(
-                        connection, statement -> DatabaseFile.becomeLive(statement, RegistryIds.fresh(random)));
+                        connection, statement -> DatabaseFile.markLive(statement, RegistryIds.newId(random)));
                 new SqliteSession(connection).fill(namespaces);
-                mark(connection);
+                markAsBackup(connection);
             }
         });
     }
 
     /**
-     * Reads a copy, or the store of a gateway that is stopped.
+     * Reads a backup, or the store of a stopped gateway.
      *
-     * @throws IOException if it is neither, or damaged
+     * @throws IOException if the file is missing, is corrupt, or is not a Rollcall database
      */
     public static Map<NamespaceName, StoredNamespace> read(Path from) throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = new DatabaseFile(from);
         if (!Files.exists(from)) {
-            throw new IOException("there is no " + from + "; name a file that scripts/backup has made");
+            throw new IOException(from + " does not exist; specify a file created by scripts/backup");
         }
         file.inspect();
         try (Connection connection =
-                file.hasLog() ? Sqlite.connectToLook(file) : Sqlite.connectToLookWithoutLog(file)) {
-            Sqlite.requireSound(file, connection);
-            Schema.current().requireKnown(connection);
+                file.hasWal() ? Sqlite.connectReadOnly(file) : Sqlite.connectReadOnlyWithoutWal(file)) {
+            Sqlite.checkIntegrity(file, connection);
+            Schema.current().requireSupported(connection);
             return new SqliteReader(connection).read();
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
     }
 
-    private interface Writing {
-        void into(DatabaseFile unfinished) throws SQLException, IOException;
+    private interface DatabaseWriter {
+        void writeTo(DatabaseFile unfinished) throws SQLException, IOException;
     }
 
-    /** Gives the file its name once it is complete and on disk. */
-    private static void make(Path to, Writing writing) throws IOException {
+    /** Writes to a temporary file, and renames that file after it is complete and fsynced. */
+    private static void writeAtomically(Path to, DatabaseWriter writer) throws IOException {
         DatabaseFile unfinished = new DatabaseFile(to.resolveSibling(to.getFileName() + ".unfinished"));
         try {
             if (Files.exists(to)) {
                 throw new FileAlreadyExistsException(to.toString());
             }
             Files.deleteIfExists(unfinished.path());
-            unfinished.makeForOwnerOnly(); // SQLite also writes into an empty file
-            writing.into(unfinished);
+            unfinished.createOwnerOnly(); // SQLite accepts an existing file if it is empty
+            writer.writeTo(unfinished);
             DurableFiles.force(unfinished.path());
             Files.move(unfinished.path(), to);
-            DurableFiles.forceNames(to);
+            DurableFiles.forceParentDirectory(to);
         } catch (SQLException e) {
             throw Sqlite.failure(unfinished, e);
         } catch (FileAlreadyExistsException e) {
-            throw new IOException(to + " is there already; name another file", e);
+            throw new IOException(to + " already exists; specify another file", e);
         }
     }
 
@@ -137,17 +142,17 @@ public final class Backup {
         } catch (SQLException e) {
             throw Sqlite.failure(store, e);
         }
-        // From here on a single file, without a log.
-        try (Connection connection = Sqlite.connectWithoutLog(unfinished)) {
+        // Open the copy without a write-ahead log, so that the backup remains a single file.
+        try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
             AuditEndTable.erase(connection);
-            mark(connection);
+            markAsBackup(connection);
         }
     }
 
-    /** So that the gateway that first opens it gives it a new id. */
-    private static void mark(Connection connection) throws SQLException {
+    /** Marks the database as a backup, so that the first gateway to open it assigns a new registry id. */
+    private static void markAsBackup(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA application_id = " + DatabaseFile.COPY);
+            statement.execute("PRAGMA application_id = " + DatabaseFile.BACKUP);
         }
     }
 }

@@ -19,15 +19,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a backup copy into this gateway's own store, with a new registry id, before anything is served from it.
+ * Turns a restored backup into this gateway's live store and gives the store a new registry id. This happens before any
+ * request is served, in the following steps:
  *
- * <pre>
- *   registry.db: the copy ──▶ registry.db.adopting: marked live, new id, flushed ──▶ renamed to registry.db
- * </pre>
+ * <ol>
+ * <li>The backup, {@code registry.db}, is copied to {@code registry.db.adopting}.
+ * <li>The copy is marked as a live store, given a new registry id and fsynced.
+ * <li>The copy is renamed to {@code registry.db}, replacing the backup.
+ * </ol>
  *
- * A crash leaves either the unchanged copy or a live store; this program never writes a log next to a copy. Earlier
- * builds adopted the copy within the log: if killed before the first checkpoint, they left a copy with a log that holds
- * acknowledged changes. Such a log is recognized by its effect on the copy, and merged into it.
+ * A crash during this process leaves either the unchanged backup or a complete live store.
+ *
+ * <p>Earlier gateway builds converted the backup in place and recorded the conversion in SQLite's write-ahead log
+ * (WAL). If such a gateway was killed before its first checkpoint, the database file is still marked as a backup, but
+ * the WAL contains acknowledged changes. This class keeps those changes: if the WAL continues the backup's history, the
+ * WAL is checkpointed into the database.
  */
 final class BackupAdoption {
     private static final Logger log = LoggerFactory.getLogger(BackupAdoption.class);
@@ -35,22 +41,29 @@ final class BackupAdoption {
     private final DatabaseFile file;
     private final Schema schema;
 
-    /** @param file {@link DatabaseFile#isCopy a copy}; not used by any other process */
+    /**
+     * @param file the database file, which must be {@link DatabaseFile#isBackup a backup} and must not be in use by
+     *     another process
+     */
     BackupAdoption(DatabaseFile file, Schema schema) {
         this.file = file;
         this.schema = schema;
     }
 
-    /** The content of the file, with or without its log. */
+    /** The content that was read from the database, either including or ignoring the changes in the write-ahead log. */
     private record Content(int applicationId, String registryId, Map<NamespaceName, StoredNamespace> namespaces) {
         static Content read(Connection connection) throws SQLException, IOException {
             return new Content(
-                    Sqlite.number(connection, "PRAGMA application_id"),
-                    Sqlite.text(connection, "SELECT id FROM registry"),
+                    Sqlite.queryInt(connection, "PRAGMA application_id"),
+                    Sqlite.queryString(connection, "SELECT id FROM registry"),
                     new SqliteReader(connection).read());
         }
 
-        /** Returns whether this is the adopted {@code copy}, followed only by later changes. */
+        /**
+         * Returns whether this content is a continuation of the backup content {@code copy}. To be a continuation, this
+         * content must be marked as a live store, have a new registry id, and extend each namespace's history without
+         * rewriting that history.
+         */
         boolean continues(Content copy) {
             return applicationId == DatabaseFile.LIVE
                     && !registryId.equals(copy.registryId())
@@ -65,44 +78,45 @@ final class BackupAdoption {
             if (now.state().revision() <= revision) {
                 return now.equals(before);
             }
-            List<LogEntry> known = before.history();
-            List<LogEntry> held = now.history().stream()
+            List<LogEntry> backupHistory = before.history();
+            List<LogEntry> overlap = now.history().stream()
                     .filter(entry -> entry.revision() <= revision)
                     .toList();
-            boolean overlaps = !held.isEmpty() || revision == 0;
+            boolean overlaps = !overlap.isEmpty() || revision == 0;
             return overlaps
-                    && held.size() <= known.size()
-                    && held.equals(known.subList(known.size() - held.size(), known.size()));
+                    && overlap.size() <= backupHistory.size()
+                    && overlap.equals(
+                            backupHistory.subList(backupHistory.size() - overlap.size(), backupHistory.size()));
         }
     }
 
     /**
-     * @throws IOException if the copy is damaged, its log belongs to another database, or the disk has no room for a
-     *     second copy; copy and log are unchanged then
+     * @throws IOException if the backup is damaged, its WAL belongs to another database, or the disk has no space for a
+     *     second copy. In these cases the backup and the WAL are left unchanged.
      */
     void adopt(SecureRandom random) throws SQLException, IOException {
         Content copy = readCopy();
-        if (file.hasLog()) {
-            Content both = readWithLog();
-            if (both.continues(copy)) {
-                moveLogIntoCopy();
+        if (file.hasWal()) {
+            Content withLog = readWithLog();
+            if (withLog.continues(copy)) {
+                checkpointLog();
                 return;
             }
-            if (!both.equals(copy)) {
-                throw foreignLog("its changes do not follow on the copy's", null);
+            if (!withLog.equals(copy)) {
+                throw foreignLog("the changes in the log do not continue the backup's history", null);
             }
-            setAside(file.log()); // it contains no complete change
+            setAside(file.walPath()); // the WAL contains no complete transaction
         }
-        setAside(file.rollbackJournal()); // a copy does not need it
-        String id = RegistryIds.fresh(random);
-        replaceByLive(id);
-        log.info("{} was a backup's copy; it is registry {} from now on", file.path(), id);
+        setAside(file.rollbackJournal()); // a backup needs no rollback journal
+        String id = RegistryIds.newId(random);
+        replaceWithLiveStore(id);
+        log.info("{} was restored from a backup and now has the registry id {}", file.path(), id);
     }
 
     private Content readCopy() throws SQLException, IOException {
-        try (Connection connection = Sqlite.connectToLookWithoutLog(file)) {
-            Sqlite.requireSound(file, connection);
-            schema.requireKnown(connection);
+        try (Connection connection = Sqlite.connectReadOnlyWithoutWal(file)) {
+            Sqlite.checkIntegrity(file, connection);
+            schema.requireSupported(connection);
             try {
                 return Content.read(connection);
             } catch (IOException e) {
@@ -112,21 +126,25 @@ final class BackupAdoption {
     }
 
     private Content readWithLog() throws IOException {
-        try (Connection connection = Sqlite.connectToLook(file)) {
-            Sqlite.requireSound(file, connection);
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Sqlite.checkIntegrity(file, connection);
             return Content.read(connection);
         } catch (SQLException | IOException e) {
-            throw foreignLog("with it the copy cannot be read", e);
+            throw foreignLog("the backup becomes unreadable when the log is applied", e);
         }
     }
 
-    /** Builds the error for a log that may hold the only trace of another database's last changes. */
-    private IOException foreignLog(String how, @Nullable Exception cause) {
+    /**
+     * Builds the error for a WAL that belongs to another database. The message advises keeping the WAL, which may
+     * hold the only copy of that database's latest changes.
+     */
+    private IOException foreignLog(String detail, @Nullable Exception cause) {
         return new IOException(
-                file.path() + " is a backup's copy, but " + file.log().getFileName()
-                        + " beside it is the log of another database (" + how
-                        + "); nothing was changed. Move that log into a directory of its own, with the database that it"
-                        + " belongs to if you have it, keep both, and start again",
+                file.path() + " is a backup, but " + file.walPath().getFileName()
+                        + " in the same directory is the write-ahead log of another database (" + detail
+                        + "); nothing was changed. Move that log (and the other database, if available) to another"
+                        + " directory, and restart the gateway. Do not delete the log, because it may hold the only copy"
+                        + " of that database's latest changes",
                 cause);
     }
 
@@ -139,11 +157,14 @@ final class BackupAdoption {
             aside = file.resolveSibling(file.getFileName() + ".set-aside-" + next);
         }
         Files.move(file, aside);
-        DurableFiles.forceNames(aside);
-        log.warn("{} does not belong to the backup's copy beside it; it is {} now", file, aside.getFileName());
+        DurableFiles.forceParentDirectory(aside);
+        log.warn(
+                "{} is not part of the backup that is being restored, so it was renamed to {}",
+                file,
+                aside.getFileName());
     }
 
-    private void replaceByLive(String id) throws SQLException, IOException {
+    private void replaceWithLiveStore(String id) throws SQLException, IOException {
         DatabaseFile adopting =
                 new DatabaseFile(file.path().resolveSibling(file.path().getFileName() + ".adopting"));
         try {
@@ -153,27 +174,33 @@ final class BackupAdoption {
             try (OutputStream copy = Files.newOutputStream(adopting.path())) {
                 Files.copy(file.path(), copy);
             }
-            try (Connection connection = Sqlite.connectWithoutLog(adopting)) {
-                Sqlite.inTransaction(connection, statement -> DatabaseFile.becomeLive(statement, id));
+            try (Connection connection = Sqlite.connectWithoutWal(adopting)) {
+                Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, id));
             }
             DurableFiles.force(adopting.path());
             DurableFiles.replace(adopting.path(), file.path());
         } catch (FileSystemException e) {
             throw new IOException(
-                    file.path() + " is a backup's copy and cannot be copied once more to be adopted (" + e.getReason()
-                            + "); make room for a second copy of it, and let the gateway's user write its directory",
+                    file.path() + " is a backup, and the working copy needed to restore it cannot be created ("
+                            + e.getReason()
+                            + "); make sure that the disk has space for a second copy, and give the gateway's user write access"
+                            + " to the directory",
                     e);
         } finally {
             Files.deleteIfExists(adopting.path());
         }
     }
 
-    private void moveLogIntoCopy() throws SQLException, IOException {
+    private void checkpointLog() throws SQLException, IOException {
         try (Connection connection = Sqlite.connect(file)) {
-            if (Sqlite.number(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
-                throw new IOException(file.path() + " is in use; stop what else has opened it, and start again");
+            if (Sqlite.queryInt(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
+                throw new IOException(
+                        file.path() + " is in use; stop the process that has it open, and restart the gateway");
             }
         }
-        log.warn("{} was a backup's copy, adopted in its log alone; the log is in it now", file.path());
+        log.warn(
+                "{} is marked as a backup, but an earlier gateway version has already written to it;"
+                        + " the changes that were made since the backup have been kept",
+                file.path());
     }
 }

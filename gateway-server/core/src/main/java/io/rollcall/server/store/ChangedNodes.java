@@ -7,18 +7,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the rows of nodes that a batch changes, each once, however often the node has changed in it. */
+/**
+ * Finds the nodes that are changed by a batch of log entries. Each node is listed once, no matter how often it changed.
+ */
 public final class ChangedNodes {
     private ChangedNodes() {}
 
-    /** Returns the changed nodes, and whether a session of theirs ended. */
+    /**
+     * Returns a map with one key for each node that is changed by the given log entries. The value is true if any of
+     * those entries ended a session of that node.
+     */
     public static Map<NodeId, Boolean> of(List<LogEntry> entries) {
         Map<NodeId, Boolean> changed = new LinkedHashMap<>();
         for (LogEntry entry : entries) {
             if (entry.change() instanceof Change.NodeChanged node) {
                 changed.merge(node.node().id(), node.ended().isPresent(), Boolean::logicalOr);
-            } else if (entry.change() instanceof Change.NodeGone gone) {
-                changed.merge(gone.node(), gone.ended().isPresent(), Boolean::logicalOr);
+            } else if (entry.change() instanceof Change.NodeRemoved removal) {
+                changed.merge(removal.node(), removal.ended().isPresent(), Boolean::logicalOr);
             }
         }
         return changed;

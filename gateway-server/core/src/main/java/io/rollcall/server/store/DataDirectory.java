@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory with the gateway's files, used by one process at a time: the process locks {@code gateway.lock} in it
- * (a POSIX advisory lock, released whenever the process ends) and writes its identity there. The files are readable
- * only by their owner.
+ * The gateway's data directory, which only one process may use at a time. The process locks {@code gateway.lock} in the
+ * directory and writes its process id to that file. The lock is a POSIX advisory lock, so it is released even if the
+ * process crashes. Files in the directory are readable only by their owner.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK_FILE = "gateway.lock";
-    private static final int MOST_SAID = 200;
+    private static final int MAX_HOLDER_BYTES = 200;
 
     private final Path path;
     private final FileChannel lockFile;
@@ -38,27 +38,30 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates the directory if needed, accessible only to its owner, and locks it until closed or the process ends.
+     * Creates the directory if needed, accessible only to its owner, and locks it until this object is closed or the
+     * process exits.
      *
-     * @throws IOException if it cannot be used or another process holds it; the message says what to do
+     * @throws IOException if the directory cannot be used or another process has locked it; the message explains what
+     *     to do
      */
-    public static DataDirectory hold(Path path) throws IOException {
+    public static DataDirectory lock(Path path) throws IOException {
         FileChannel lockFile = null;
         try {
             OwnerOnly.createDirectory(path);
             OwnerOnly.createFile(path.resolve(LOCK_FILE));
             lockFile = FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.READ, StandardOpenOption.WRITE);
-            if (!isLocked(lockFile)) {
-                throw new IOException("data-dir: " + path + " is held by another gateway (" + holder(lockFile)
-                        + "); stop that one, or give this one another --data-dir");
+            if (!tryLock(lockFile)) {
+                throw new IOException("data-dir: " + path + " is locked by another gateway (" + readHolder(lockFile)
+                        + "); stop that gateway, or use a different --data-dir");
             }
-            sayWhoHolds(lockFile);
-            // Permissions are not changed: it may be a home directory, or /tmp.
-            OwnerOnly.exposure(path).ifPresent(log::warn);
+            writeHolder(lockFile);
+            // Warn if other users can access the directory. Do not change the permissions, because the directory may
+            // have other uses, as a home directory or /tmp does.
+            OwnerOnly.permissionWarning(path).ifPresent(log::warn);
             return new DataDirectory(path, lockFile);
         } catch (FileSystemException e) {
             close(lockFile);
-            throw new IOException("data-dir: " + path + " " + whyNot(e), e);
+            throw new IOException("data-dir: " + path + " " + describeFailure(e), e);
         } catch (IOException e) {
             close(lockFile);
             throw e;
@@ -69,37 +72,39 @@ public final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    private static boolean isLocked(FileChannel lockFile) throws IOException {
+    private static boolean tryLock(FileChannel lockFile) throws IOException {
         try {
             FileLock lock = lockFile.tryLock();
             return lock != null;
         } catch (OverlappingFileLockException e) {
-            return false; // by this process
+            return false; // already locked by this process
         }
     }
 
-    private static void sayWhoHolds(FileChannel lockFile) throws IOException {
+    private static void writeHolder(FileChannel lockFile) throws IOException {
         String holder = "process " + ProcessHandle.current().pid() + " since "
                 + Instant.now().truncatedTo(ChronoUnit.SECONDS) + "\n";
         lockFile.truncate(0);
         lockFile.write(StandardCharsets.UTF_8.encode(holder), 0);
     }
 
-    private static String holder(FileChannel lockFile) throws IOException {
-        ByteBuffer said = ByteBuffer.allocate(MOST_SAID);
-        lockFile.read(said, 0);
-        return StandardCharsets.UTF_8.decode(said.flip()).toString().strip();
+    private static String readHolder(FileChannel lockFile) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(MAX_HOLDER_BYTES);
+        lockFile.read(buffer, 0);
+        return StandardCharsets.UTF_8.decode(buffer.flip()).toString().strip();
     }
 
-    private static String whyNot(FileSystemException e) {
+    private static String describeFailure(FileSystemException e) {
         if (e instanceof AccessDeniedException) {
-            return "cannot be written; let the gateway's user write there, or give another --data-dir";
+            return "is not writable; give the gateway's user write access, or use a different --data-dir";
         }
         if (e instanceof FileAlreadyExistsException) {
-            return "is a file (expected: a directory, or nothing yet); give another --data-dir";
+            return "is a file (expected: a directory or an unused path); use a different --data-dir";
         }
-        return FileFailure.sentence(
-                "cannot be used", e, "make room or let the gateway's user write there, or give another --data-dir");
+        return FileFailure.describe(
+                "cannot be used",
+                e,
+                "check that the disk has free space and that the gateway's user can write to the directory, or use a different --data-dir");
     }
 
     private static void close(@Nullable FileChannel lockFile) throws IOException {
@@ -108,7 +113,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Releases the directory. */
+    /** Releases the lock on the directory. */
     @Override
     public void close() throws IOException {
         lockFile.close();

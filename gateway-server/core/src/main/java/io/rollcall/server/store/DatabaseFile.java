@@ -17,41 +17,48 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects the store's file before SQLite opens and possibly changes it, from its first 100 bytes (<a
- * href="https://www.sqlite.org/fileformat2.html#the_database_header">SQLite file format §1.3</a>).
+ * An SQLite database file. Inspects the file's 100-byte header (<a
+ * href="https://www.sqlite.org/fileformat2.html#the_database_header">SQLite file format §1.3</a>) before SQLite opens
+ * and possibly modifies the file.
  */
 final class DatabaseFile {
-    /** In the header of a store that a gateway has opened: "Roll". */
+    /** The application id in the header of a store that a gateway has opened: "Roll" in ASCII. */
     static final int LIVE = 0x526F6C6C;
 
-    /** In the header of a backup copy, until a gateway opens it: "Copy". */
-    static final int COPY = 0x436F7079;
+    /** The application id in the header of a backup that no gateway has opened yet: "Copy" in ASCII. */
+    static final int BACKUP = 0x436F7079;
 
     private static final byte[] MAGIC = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
-    private static final int APPLICATION_ID_AT = 68;
+    private static final int APPLICATION_ID_OFFSET = 68;
     private static final int HEADER_BYTES = 100;
 
     private final Path path;
-    private final String anew;
+    private final String recoveryAdvice;
 
     DatabaseFile(Path path) {
-        this(path, "restore a backup, or start anew with an empty directory");
+        this(path, "restore a backup, or start over with an empty directory");
     }
 
-    /** @param anew what to do without this file's content, for messages */
-    DatabaseFile(Path path, String anew) {
+    /**
+     * @param recoveryAdvice the instructions for the operator that are included in the error message if the file is
+     *     corrupt
+     */
+    DatabaseFile(Path path, String recoveryAdvice) {
         this.path = path;
-        this.anew = anew;
+        this.recoveryAdvice = recoveryAdvice;
     }
 
-    /** Returns the database in a gateway's directory, with links resolved as by SQLite. */
+    /** Returns the database in a gateway's data directory. Symbolic links are resolved, as SQLite resolves them. */
     static DatabaseFile in(Path directory) throws IOException {
         Path path = directory.resolve(SqliteStore.FILE).toAbsolutePath();
         return new DatabaseFile(Files.exists(path) ? path.toRealPath() : path);
     }
 
-    /** Marks the database as a live store with this id. Within a transaction. */
-    static void becomeLive(Statement statement, String registryId) throws SQLException {
+    /**
+     * Marks the database as a live store, as opposed to a backup, and sets its registry id. Must be called in a
+     * transaction.
+     */
+    static void markLive(Statement statement, String registryId) throws SQLException {
         statement.execute("INSERT OR REPLACE INTO registry (one, id) VALUES (1, '" + registryId + "')");
         statement.execute("PRAGMA application_id = " + LIVE);
     }
@@ -60,105 +67,117 @@ final class DatabaseFile {
         return path;
     }
 
-    /** Returns SQLite's write-ahead log; if left behind by a killed process, it is part of the database. */
-    Path log() {
+    /**
+     * Returns the path of SQLite's write-ahead log (WAL). If a process was killed, the WAL may contain committed
+     * changes, so the WAL must be kept with the database file.
+     */
+    Path walPath() {
         return path.resolveSibling(path.getFileName() + "-wal");
     }
 
-    /** Returns SQLite's rollback journal, used before a database has a log: the original first pages. */
+    /**
+     * Returns the path of SQLite's rollback journal, which holds the original pages while a database is not yet in WAL
+     * mode.
+     */
     Path rollbackJournal() {
         return path.resolveSibling(path.getFileName() + "-journal");
     }
 
-    /** Returns whether the log may hold changes that the database lacks. */
-    boolean hasLog() throws IOException {
-        return isFilled(log());
+    /** Returns whether the WAL may contain changes that are not in the database file. */
+    boolean hasWal() throws IOException {
+        return isNonEmpty(walPath());
     }
 
-    /** Returns whether a database exists; otherwise a new one would be created. */
-    boolean isFilled() throws IOException {
-        return isFilled(path);
+    /** Returns whether the file exists and is not empty. SQLite treats a missing or empty file as a new database. */
+    boolean isNonEmpty() throws IOException {
+        return isNonEmpty(path);
     }
 
-    private static boolean isFilled(Path file) throws IOException {
+    private static boolean isNonEmpty(Path file) throws IOException {
         return Files.exists(file) && Files.size(file) > 0;
     }
 
-    /** Returns whether it is a backup copy that no gateway has opened, judged without the log. */
-    boolean isCopy() throws IOException {
-        return isFilled() && ByteBuffer.wrap(header()).getInt(APPLICATION_ID_AT) == COPY;
+    /** Returns whether the file is a backup that no gateway has opened. The WAL is ignored. */
+    boolean isBackup() throws IOException {
+        return isNonEmpty() && ByteBuffer.wrap(header()).getInt(APPLICATION_ID_OFFSET) == BACKUP;
     }
 
     /**
-     * Creates it, empty, if missing; SQLite gives its additional files the same mode.
+     * Creates the database file if it is missing. The new file is empty and accessible only to its owner. SQLite
+     * applies the same permissions to auxiliary files, such as the write-ahead log.
      *
-     * @throws IOException with a sentence that says what to do
+     * @throws IOException if the file cannot be created; the message explains what to do
      */
-    void makeForOwnerOnly() throws IOException {
+    void createOwnerOnly() throws IOException {
         try {
             OwnerOnly.createFile(path);
             for (String suffix : List.of("-wal", "-shm", "-journal")) {
-                OwnerOnly.tighten(path.resolveSibling(path.getFileName() + suffix));
+                OwnerOnly.restrict(path.resolveSibling(path.getFileName() + suffix));
             }
         } catch (FileSystemException e) {
             throw new IOException(
                     path + " "
-                            + FileFailure.sentence(
-                                    "cannot be made",
+                            + FileFailure.describe(
+                                    "cannot be created",
                                     e,
-                                    "make room there and let the gateway's user write in its directory"),
+                                    "check that the disk has free space and that the gateway's user can write to the directory"),
                     e);
         }
     }
 
-    /** Returns the JDBC URL; a URI, so that no character of the path has a special meaning. */
+    /**
+     * Returns the JDBC URL. The path is URI-encoded, so that the driver does not interpret characters such as
+     * {@code ?}.
+     */
     String url() {
         return "jdbc:sqlite:" + path.toUri();
     }
 
-    /** Returns the read-only URL that ignores the log ({@code immutable} skips it silently). */
-    String urlWithoutLog() {
+    /** Returns a read-only JDBC URL. Its {@code immutable} parameter makes SQLite ignore the write-ahead log. */
+    String urlWithoutWal() {
         return url() + "?immutable=1";
     }
 
-    /** Returns the identity of the file, independent of its name. */
+    /** Returns a key, such as the inode number, that identifies the file regardless of the file's name. */
     Object key() throws IOException {
         Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         return key == null ? path : key;
     }
 
     /**
-     * Refuses a file that is certainly not a store.
+     * Checks the file's header without using SQLite, and refuses a file that cannot be a Rollcall database.
      *
-     * @throws IOException with a sentence that says what to do
+     * @throws IOException if the file is refused; the message explains what to do
      */
     void inspect() throws IOException {
-        if (!isFilled()) {
-            if (hasLog()) {
-                throw new IOException(path + " is missing or empty, but its log " + log().getFileName()
-                        + " is there; put the database back, or restore a backup into an empty directory");
+        if (!isNonEmpty()) {
+            if (hasWal()) {
+                throw new IOException(path + " is missing or empty, but its write-ahead log "
+                        + walPath().getFileName()
+                        + " exists; restore the database file, or restore a backup into an empty directory");
             }
             return;
         }
         byte[] header = header();
         if (header.length < HEADER_BYTES || !Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw damaged("it does not begin like a database");
+            throw damaged("it has no SQLite header");
         }
-        int application = ByteBuffer.wrap(header).getInt(APPLICATION_ID_AT);
-        if (application != LIVE && application != COPY && application != 0) {
-            throw new IOException(path + " is another program's database; give another --data-dir");
+        int application = ByteBuffer.wrap(header).getInt(APPLICATION_ID_OFFSET);
+        if (application != LIVE && application != BACKUP && application != 0) {
+            throw new IOException(path + " is another program's database; use a different --data-dir");
         }
     }
 
-    IOException damaged(String how) {
-        return damaged(how, null);
+    IOException damaged(String detail) {
+        return damaged(detail, null);
     }
 
-    IOException damaged(String how, @Nullable Exception cause) {
+    IOException damaged(String detail, @Nullable Exception cause) {
         return new IOException(
-                path + " is damaged (" + how + "); nothing was changed. Move it away together with "
-                        + log().getFileName()
-                        + ", keep both, and " + anew,
+                path + " is damaged (" + detail
+                        + "); nothing was changed. Move this file to another directory together with "
+                        + walPath().getFileName()
+                        + ", keep both files for later recovery, and " + recoveryAdvice,
                 cause);
     }
 

@@ -9,29 +9,33 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * Makes files and names survive a power cut (fsync(2): a file's name is in its directory, which is flushed separately).
+ * Makes file contents and file names survive a power failure. A file's name is stored in its directory, which must be
+ * synced separately (see fsync(2)).
  */
 public final class DurableFiles {
     private DurableFiles() {}
 
-    /** Returns once the file's content is on the disk. */
+    /** Blocks until the file's content is on disk. */
     public static void force(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }
 
-    /** Returns once the names in the file's directory are on the disk. */
-    static void forceNames(Path file) throws IOException {
+    /** Blocks until the entries of the file's parent directory are on disk. */
+    static void forceParentDirectory(Path file) throws IOException {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
         }
     }
 
-    /** Atomically replaces a file by another whose content is on disk. */
-    public static void replace(Path by, Path file) throws IOException {
-        Files.move(by, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        forceNames(file);
+    /**
+     * Atomically and durably renames {@code replacement} to {@code file}, overwriting any existing file of that name.
+     * The content of {@code replacement} must already be on disk.
+     */
+    public static void replace(Path replacement, Path file) throws IOException {
+        Files.move(replacement, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        forceParentDirectory(file);
     }
 }

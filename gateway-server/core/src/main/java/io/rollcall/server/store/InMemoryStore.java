@@ -14,27 +14,30 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the registry in memory only: each start is a new registry with a new id. */
+/** Keeps the registry in memory only. Every start creates a new registry with a new id. */
 public final class InMemoryStore implements RegistryStore {
     private final String registryId;
     private final long branch;
-    private final Map<NamespaceName, Kept> namespaces = new HashMap<>();
+    private final Map<NamespaceName, NamespaceData> namespaces = new HashMap<>();
 
     public InMemoryStore(SecureRandom random) {
-        registryId = RegistryIds.fresh(random);
-        branch = RegistryIds.branch(random);
+        registryId = RegistryIds.newId(random);
+        branch = RegistryIds.newBranch(random);
     }
 
-    /** One namespace; states and log entries are shared with the registry, so they cost only references. */
-    private static final class Kept {
+    /**
+     * The data of one namespace. It references the same state and log entry objects as the registry, so it uses little
+     * extra memory.
+     */
+    private static final class NamespaceData {
         private final Deque<LogEntry> history = new ArrayDeque<>();
-        private final HeldEntries held = new HeldEntries();
+        private final RetainedEntries retained = new RetainedEntries();
         private @Nullable NamespaceState state;
 
         void add(NamespaceChanges changes) {
             state = changes.after();
             history.addAll(changes.entries());
-            long from = held.add(changes.entries(), LogEntry::heldBytes);
+            long from = retained.add(changes.entries(), LogEntry::estimatedBytes);
             while (!history.isEmpty() && history.getFirst().revision() < from) {
                 history.removeFirst();
             }
@@ -64,7 +67,7 @@ public final class InMemoryStore implements RegistryStore {
     @Override
     public void commit(List<NamespaceChanges> batch) {
         batch.forEach(changes -> namespaces
-                .computeIfAbsent(changes.namespace(), name -> new Kept())
+                .computeIfAbsent(changes.namespace(), name -> new NamespaceData())
                 .add(changes));
     }
 

@@ -4,6 +4,8 @@ import com.ethlo.time.ITU;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -17,6 +19,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
@@ -33,14 +36,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row's body: JSON, with the names of the values' components, such as
+ * Encodes, decodes and checksums the body of a stored row. The body is a Java record serialized as JSON, with one field
+ * per record component, for example:
  *
  * <pre>
  *   {"session":{"node":7,"incarnation":{"number":71,"implicit":false}},"details":{"host":"10.0.0.7", …},"status":"ACTIVE", …}
  * </pre>
  *
- * and its checksum. Strict: missing or unknown fields are damage, as other versions have another schema number.
- * Renaming a component requires a migration; {@code StoredFormatTest} detects it.
+ * Decoding is strict: a missing or unknown field is treated as corruption, because every intended format change comes
+ * with a new schema version. Renaming a stored field therefore requires a migration; {@code StoredFormatTest} detects
+ * such a change.
  */
 public final class Row<T> {
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -50,10 +55,11 @@ public final class Row<T> {
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.USE_DEFAULTS))
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .addMixIn(NodeId.class, AsNumber.class)
+            .addMixIn(NodeId.class, NodeIdMixin.class)
+            .addMixIn(Bootstrap.class, BootstrapMixin.class)
             .addModule(new SimpleModule()
                     .addSerializer(Instant.class, ToStringSerializer.instance)
-                    .addDeserializer(Instant.class, new InstantText()))
+                    .addDeserializer(Instant.class, new InstantDeserializer()))
             .build();
 
     static final Row<NamespaceBody> NAMESPACE = new Row<>("namespace", NamespaceBody.class);
@@ -66,7 +72,7 @@ public final class Row<T> {
     private final ObjectWriter writer;
     private final ObjectReader reader;
 
-    /** @param table names the kind of row in errors, and is a part of its checksum */
+    /** @param table the kind of row, which appears in error messages and is part of the checksum */
     public Row(String table, Class<T> type) {
         this(table, type, MAPPER.readerFor(type));
     }
@@ -78,8 +84,8 @@ public final class Row<T> {
     }
 
     /**
-     * A row that other versions read and write at the same time, and to which fields are only added: unknown ones are ignored,
-     * and missing ones null, 0 or false.
+     * Returns a lenient codec for rows that are shared by gateways of different versions. The format of such a row may
+     * change only by adding fields. Unknown fields are ignored, and missing fields default to null, 0 or false.
      */
     public static <T> Row<T> acrossVersions(String table, Class<T> type) {
         return new Row<>(
@@ -92,9 +98,12 @@ public final class Row<T> {
     }
 
     /**
-     * @param nodes the number of node rows, to detect a lost one
-     * @param ended the number of ended-session rows
-     * @param branches the number of branch rows; null: written before branches existed
+     * The body of a namespace row.
+     *
+     * @param nodes the number of node rows, used to detect a lost row
+     * @param ended the number of rows that record ended sessions
+     * @param branches the number of rows for history branches (comparable to PostgreSQL timelines), or null if this row
+     *     was written before branches were introduced
      */
     record NamespaceBody(
             long revision,
@@ -114,10 +123,15 @@ public final class Row<T> {
         }
     }
 
-    /** A branch; its first revision is the row's key. */
+    /**
+     * The body of a row that records a branch of the registry's history (comparable to a PostgreSQL timeline). The
+     * row's key is the first revision of the branch.
+     */
     record BranchBody(long number) {}
 
-    /** A log entry; only the component of its kind of change is present. */
+    /**
+     * The body of a row that stores a log entry. Components that do not apply to the entry's type of change are null.
+     */
     public record LogEntryBody(
             long epoch,
             @Nullable Node node,
@@ -132,7 +146,7 @@ public final class Row<T> {
             if (change instanceof Change.NodeChanged it) {
                 return new LogEntryBody(epoch, it.node(), null, it.ended().orElse(null), null, null);
             }
-            if (change instanceof Change.NodeGone it) {
+            if (change instanceof Change.NodeRemoved it) {
                 return new LogEntryBody(epoch, null, it.node(), it.ended().orElse(null), null, null);
             }
             if (change instanceof Change.LeaderChanged it) {
@@ -141,7 +155,12 @@ public final class Row<T> {
             return new LogEntryBody(epoch, null, null, null, null, ((Change.BootstrapChanged) change).bootstrap());
         }
 
-        /** @param current the nodes as they are now; an entry shares the one that it left as it is */
+        /**
+         * Converts this row to the log entry with the given revision.
+         *
+         * @param current the namespace's current nodes. If this map contains a node that equals the entry's node, the
+         *     entry reuses that instance to save memory.
+         */
         public LogEntry at(long revision, NodeMap current) throws IOException {
             if (node != null) {
                 Node now = current.get(node.id());
@@ -149,7 +168,7 @@ public final class Row<T> {
                 return new LogEntry(new Change.NodeChanged(shared, Optional.ofNullable(ended)), epoch);
             }
             if (gone != null) {
-                return new LogEntry(new Change.NodeGone(revision, gone, Optional.ofNullable(ended)), epoch);
+                return new LogEntry(new Change.NodeRemoved(revision, gone, Optional.ofNullable(ended)), epoch);
             }
             if (leader != null) {
                 return new LogEntry(new Change.LeaderChanged(revision, leader), epoch);
@@ -157,7 +176,8 @@ public final class Row<T> {
             if (bootstrap != null) {
                 return new LogEntry(new Change.BootstrapChanged(revision, bootstrap), epoch);
             }
-            throw new IOException("step " + revision + " changes nothing");
+            throw new IOException(
+                    "the change log entry for revision " + revision + " is invalid: it describes no change");
         }
     }
 
@@ -169,7 +189,7 @@ public final class Row<T> {
         return writer.writeValueAsString(value);
     }
 
-    /** Returns the CRC-32C of table, key and body, which detects damage that SQLite's own checks miss. */
+    /** Returns the CRC-32C of table, key and body, which detects corruption that SQLite's own checks miss. */
     public long checksum(String namespace, long key, String body) {
         return checksum(namespace, key, body.getBytes(StandardCharsets.UTF_8));
     }
@@ -182,12 +202,12 @@ public final class Row<T> {
     }
 
     /**
-     * @param body in UTF-8
+     * @param body the JSON body, encoded in UTF-8
      * @throws IOException if the row is corrupt
      */
     public T read(String namespace, long key, byte[] body, long checksum) throws IOException {
         if (checksum != checksum(namespace, key, body)) {
-            throw new IOException(name(namespace, key) + " is not what was written");
+            throw new IOException(name(namespace, key) + " has a checksum mismatch");
         }
         try {
             return reader.readValue(body);
@@ -197,23 +217,34 @@ public final class Row<T> {
     }
 
     private String name(String namespace, long key) {
-        return table + " " + key + " of " + namespace;
+        return "\"" + table + "\" row " + key + (namespace.isEmpty() ? "" : " of namespace " + namespace);
     }
 
-    /** Writes a {@link NodeId} as a number. */
-    private abstract static class AsNumber {
+    /** A Jackson mixin that writes a {@link NodeId} as a number. */
+    private abstract static class NodeIdMixin {
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        AsNumber(int unused) {}
+        NodeIdMixin(int unused) {}
 
         @JsonValue
         abstract int value();
     }
 
-    /** RFC 3339, to the nanosecond. The JDK's parser took a quarter of the time to load a store. */
-    private static final class InstantText extends FromStringDeserializer<Instant> {
+    /** A Jackson mixin that maps {@code bootstrapNode} to its stored name and sets the order of the JSON properties. */
+    @JsonPropertyOrder({"epoch", "founder", "confirmed"})
+    private abstract static class BootstrapMixin {
+        // This is the stored name. Changing it would make existing stores unreadable.
+        @JsonProperty("founder")
+        abstract @Nullable Session bootstrapNode();
+    }
+
+    /**
+     * Parses RFC 3339 timestamps with nanosecond precision. This class uses the ITU (Internet Time Utility) library
+     * because the JDK's parser is slow: that parser accounted for 25% of the time needed to load a store.
+     */
+    private static final class InstantDeserializer extends FromStringDeserializer<Instant> {
         private static final long serialVersionUID = 1;
 
-        InstantText() {
+        InstantDeserializer() {
             super(Instant.class);
         }
 

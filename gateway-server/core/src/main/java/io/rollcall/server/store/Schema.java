@@ -6,21 +6,22 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * The tables and their migrations: each step runs in a transaction that also increments SQLite's {@code user_version}.
- * Steps are only ever added.
+ * The database tables and their migrations. Each migration step runs in a transaction that also increments SQLite's
+ * {@code user_version}. Steps are only ever appended, never changed.
  *
  * <pre>
- *   registry    its id, one row
- *   namespace   name → number; its revision, founding and leader
- *   node        namespace, node id → the node
- *   ended       namespace, node id → how its last sessions ended
- *   step        namespace, revision → the log entry
- *   branch      namespace, first revision → the branch from there on
- *   audit_head  the audit log's last line at the last commit, one row
- *   audit_lines file, position → the audit log's lines that its file may lose in a crash of the machine
+ *   table        key                         content
+ *   registry     (one row)                   the registry id
+ *   namespace    name                        the namespace's numeric id, revision, bootstrap state and leader
+ *   node         namespace, node id          the node
+ *   ended        namespace, node id          how the node's latest sessions ended
+ *   step         namespace, revision         an entry of the namespace's change log
+ *   branch       namespace, first revision   a branch of the history (comparable to a PostgreSQL timeline)
+ *   audit_head   (one row)                   the sequence number and hash of the last audit line at the last commit
+ *   audit_lines  file, position              audit lines that the audit log file could lose if the machine crashes
  * </pre>
  *
- * A {@code body} is JSON (see {@link Row}), a {@code checksum} is over the row's key and body.
+ * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
  */
 final class Schema {
     private static final List<String> FIRST = List.of(
@@ -62,14 +63,17 @@ final class Schema {
               PRIMARY KEY (file, position)
             ) STRICT, WITHOUT ROWID""");
 
-    /** The first version with branches. */
+    /** The first schema version that has the table named {@code branch}. */
     static final int WITH_BRANCHES = 2;
 
     static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES);
 
     private final List<List<String>> steps;
 
-    /** @param steps the statements that lead from each version to the next, the first from nothing */
+    /**
+     * @param steps the migrations: element n holds the SQL statements that upgrade version n to n + 1. Version 0 is an
+     *     empty database.
+     */
     Schema(List<List<String>> steps) {
         this.steps = steps;
     }
@@ -80,13 +84,13 @@ final class Schema {
     }
 
     /**
-     * Upgrades the database to this version.
+     * Upgrades the database to this schema's version.
      *
-     * @return the previous version
-     * @throws IOException if it was written by a newer program; the message says what to do
+     * @return the version before the upgrade
+     * @throws IOException if the database was written by a newer gateway; the message explains what to do
      */
     int upgrade(Connection connection) throws SQLException, IOException {
-        int before = requireKnown(connection);
+        int before = requireSupported(connection);
         for (int version = before; version < steps.size(); version++) {
             upgradeFrom(version, connection);
         }
@@ -94,15 +98,15 @@ final class Schema {
     }
 
     /**
-     * @return the database's version
-     * @throws IOException if it was written by a newer program; the message says what to do
+     * @return the database's schema version
+     * @throws IOException if the database was written by a newer gateway; the message explains what to do
      */
-    int requireKnown(Connection connection) throws SQLException, IOException {
-        int version = Sqlite.number(connection, "PRAGMA user_version");
+    int requireSupported(Connection connection) throws SQLException, IOException {
+        int version = Sqlite.queryInt(connection, "PRAGMA user_version");
         if (version > steps.size()) {
-            throw new IOException(
-                    "the store was written by a newer gateway (schema " + version + ", this one knows up to "
-                            + steps.size() + "); start that version, or restore a backup of before");
+            throw new IOException("the store was written by a newer gateway (it has schema version " + version
+                    + ", but this gateway supports only up to version " + steps.size()
+                    + "); start the newer gateway, or restore a backup from before the upgrade");
         }
         return version;
     }

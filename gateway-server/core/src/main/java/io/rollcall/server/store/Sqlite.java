@@ -10,7 +10,7 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
-/** Sets up connections to SQLite and explains its errors to operators. */
+/** Opens SQLite connections and translates SQLite errors into messages for operators. */
 final class Sqlite {
     private static final int BUSY_MILLIS = 5_000;
     private static final int PRIMARY_CODE = 0xff;
@@ -23,24 +23,31 @@ final class Sqlite {
 
     private Sqlite() {}
 
-    /** Opens a connection whose commits are on disk when they return. Transactions are begun and ended explicitly. */
+    /**
+     * Opens a connection on which each commit is durable by the time the commit call returns. The caller must begin and
+     * commit transactions explicitly.
+     */
     static Connection connect(DatabaseFile file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.WAL);
-        config.setGetGeneratedKeys(false); // or the driver prepares and runs a query after each INSERT
+        // Disable generated keys, because the driver would run an extra query after each INSERT to fetch them.
+        config.setGetGeneratedKeys(false);
         config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         config.setBusyTimeout(BUSY_MILLIS);
         return config.createConnection(file.url());
     }
 
-    /** Opens a connection that changes neither the database nor its log, not even when closed. */
-    static Connection connectToLook(DatabaseFile file) throws SQLException {
+    /**
+     * Opens a read-only connection. Neither using nor closing the connection modifies the database or its write-ahead
+     * log (WAL).
+     */
+    static Connection connectReadOnly(DatabaseFile file) throws SQLException {
         return readOnly(file.url());
     }
 
-    /** As {@link #connectToLook}, but without the content of the log. */
-    static Connection connectToLookWithoutLog(DatabaseFile file) throws SQLException {
-        return readOnly(file.urlWithoutLog());
+    /** Like {@link #connectReadOnly}, but ignores the content of the WAL. */
+    static Connection connectReadOnlyWithoutWal(DatabaseFile file) throws SQLException {
+        return readOnly(file.urlWithoutWal());
     }
 
     private static Connection readOnly(String url) throws SQLException {
@@ -50,24 +57,33 @@ final class Sqlite {
         return config.createConnection(url);
     }
 
-    /** Opens a connection that keeps the database a single file, while no other process uses it. */
-    static Connection connectWithoutLog(DatabaseFile file) throws SQLException {
+    /**
+     * Opens a connection without a WAL, so that the database remains a single file. No other process may be using the
+     * database.
+     */
+    static Connection connectWithoutWal(DatabaseFile file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.DELETE);
         config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         return config.createConnection(file.url());
     }
 
-    /** Closes a connection after a failure, to which it adds its own. */
-    static void close(Connection connection, Throwable because) {
+    /**
+     * Closes a connection after a failure. An error during the close is added to that failure as a suppressed
+     * exception.
+     */
+    static void close(Connection connection, Throwable failure) {
         try {
             connection.close();
         } catch (SQLException e) {
-            because.addSuppressed(e);
+            failure.addSuppressed(e);
         }
     }
 
-    /** Runs statements atomically. The driver's own transactions would hold the lock while idle. */
+    /**
+     * Runs statements in one transaction. BEGIN and COMMIT are issued explicitly, because the driver's own transaction
+     * handling would hold the database lock between transactions.
+     */
     static void inTransaction(Connection connection, Work work) throws SQLException, IOException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("BEGIN IMMEDIATE");
@@ -86,31 +102,31 @@ final class Sqlite {
         void run(Statement statement) throws SQLException, IOException;
     }
 
-    private static void rollBack(Statement statement, Exception because) {
+    private static void rollBack(Statement statement, Exception failure) {
         try {
             statement.execute("ROLLBACK");
         } catch (SQLException e) {
-            // SQLite rolls back by itself after some errors, and then reports that there is nothing to roll back.
-            because.addSuppressed(e);
+            // After some errors SQLite rolls back automatically, and then reports that there is nothing to roll back.
+            failure.addSuppressed(e);
         }
     }
 
-    static int number(Connection connection, String query) throws SQLException {
+    static int queryInt(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             return row.getInt(1);
         }
     }
 
-    /** @throws IOException if SQLite's integrity check fails; the message says what to do */
-    static void requireSound(DatabaseFile file, Connection connection) throws SQLException, IOException {
-        String found = text(connection, "PRAGMA quick_check(1)");
-        if (!"ok".equals(found)) {
-            throw file.damaged(found);
+    /** @throws IOException if SQLite's integrity check fails; the message explains what to do */
+    static void checkIntegrity(DatabaseFile file, Connection connection) throws SQLException, IOException {
+        String result = queryString(connection, "PRAGMA quick_check(1)");
+        if (!"ok".equals(result)) {
+            throw file.damaged(result);
         }
     }
 
-    static String text(Connection connection, String query) throws SQLException {
+    static String queryString(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             return row.getString(1);
@@ -119,28 +135,31 @@ final class Sqlite {
 
     /**
      * @param file the database in use
-     * @return an exception whose message says what to do
+     * @return an exception whose message explains the error and what to do
      */
     static IOException failure(DatabaseFile file, SQLException e) {
-        if (OpenFiles.noneIsLeft()) {
-            return failure(file, "cannot be opened: " + OpenFiles.RAN_OUT + "; " + OpenFiles.REMEDY, e);
+        if (OpenFiles.areExhausted()) {
+            return failure(file, "cannot be opened: " + OpenFiles.EXHAUSTED_MESSAGE + "; " + OpenFiles.REMEDY, e);
         }
         SQLiteErrorCode result = e instanceof SQLiteException sqlite ? sqlite.getResultCode() : null;
         if (result == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
-            return file.damaged("it ends in the middle of a page", e);
+            return file.damaged("it is truncated in the middle of a page", e);
         }
         int code = result == null ? 0 : result.code & PRIMARY_CODE;
         return switch (code) {
             case SQLITE_CORRUPT, SQLITE_NOTADB -> file.damaged(String.valueOf(e.getMessage()), e);
-            case SQLITE_FULL -> failure(file, "has no room on its disk; make room there", e);
+            case SQLITE_FULL -> failure(file, "is on a full disk; make more disk space available", e);
             case SQLITE_READONLY, SQLITE_CANTOPEN ->
-                failure(file, "cannot be opened for writing; let the gateway's user write it and its directory", e);
-            case SQLITE_IOERR -> failure(file, "cannot be read or written; look at its disk", e);
+                failure(
+                        file,
+                        "cannot be opened for writing; give the gateway's user write access to the file and its directory",
+                        e);
+            case SQLITE_IOERR -> failure(file, "cannot be read or written; check the disk", e);
             default -> failure(file, "cannot be used", e);
         };
     }
 
-    private static IOException failure(DatabaseFile file, String what, SQLException e) {
-        return new IOException(file.path() + " " + what + " (" + e.getMessage() + ")", e);
+    private static IOException failure(DatabaseFile file, String problem, SQLException e) {
+        return new IOException(file.path() + " " + problem + " (" + e.getMessage() + ")", e);
     }
 }

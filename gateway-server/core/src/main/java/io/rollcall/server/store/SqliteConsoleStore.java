@@ -13,18 +13,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the console's records in an SQLite database of their own, {@value #FILE}: copies of the registry go to more
- * people than passwords may.
+ * Stores the admin console's records, such as accounts, blocked certificates and quota overrides, in the SQLite
+ * database {@value #FILE}. The records include password hashes, so they are kept apart from the registry's database,
+ * whose backups may be shared with other people.
  *
- * <p>Each change is a transaction; once it returns, it is on disk. Thread-safe; one change at a time.
+ * <p>Each change is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
  */
 public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
-    /** The database's name in the gateway's directory. */
+    /** The name of the database file in the gateway's data directory. */
     static final String FILE = "console.db";
 
-    private static final String ANEW =
-            "start again: the console then has a new first administrator alone, no certificate"
-                    + " is blocked, and quotas are as configured";
+    private static final String RECOVERY_ADVICE =
+            "restart the gateway. The console will then start with a newly created administrator and no other"
+                    + " accounts, all certificates will be unblocked, and quotas will return to their configured values";
 
     private static final Schema SCHEMA = new Schema(List.of(List.of("""
             CREATE TABLE record (
@@ -42,20 +43,20 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     /**
      * Opens the store, or creates it if there is none.
      *
-     * @param directory locked by the caller ({@link DataDirectory})
-     * @throws IOException if it cannot be used, is damaged, or was written by a newer program; the message says what to
-     *     do
+     * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
+     * @throws IOException if the store cannot be used, is damaged, or was written by a newer gateway; the message
+     *     explains what to do
      */
     public static SqliteConsoleStore open(Path directory) throws IOException {
         SqliteLibrary.require();
         Path path = directory.resolve(FILE).toAbsolutePath();
-        DatabaseFile file = new DatabaseFile(Files.exists(path) ? path.toRealPath() : path, ANEW);
+        DatabaseFile file = new DatabaseFile(Files.exists(path) ? path.toRealPath() : path, RECOVERY_ADVICE);
         file.inspect();
-        boolean isNew = !file.isFilled();
-        file.makeForOwnerOnly();
+        boolean isNew = !file.isNonEmpty();
+        file.createOwnerOnly();
         try {
             if (!isNew) {
-                requireSound(file);
+                checkIntegrity(file);
             }
             Connection connection = Sqlite.connect(file);
             try {
@@ -70,26 +71,28 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
         }
     }
 
-    /** Checks without changing anything. */
-    private static void requireSound(DatabaseFile file) throws SQLException, IOException {
-        try (Connection connection = Sqlite.connectToLook(file)) {
-            Sqlite.requireSound(file, connection);
-            SCHEMA.requireKnown(connection);
+    /** Checks the database's integrity and schema version without modifying it. */
+    private static void checkIntegrity(DatabaseFile file) throws SQLException, IOException {
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Sqlite.checkIntegrity(file, connection);
+            SCHEMA.requireSupported(connection);
         }
     }
 
-    /** Never calls the listener: a data directory serves one gateway ({@link DataDirectory}). */
+    /**
+     * Returns all records of a kind. The listener is never called, because no other gateway can change this database.
+     */
     @Override
     public synchronized Map<String, String> all(Kind kind, Listener listener) throws IOException {
         try (PreparedStatement query = connection.prepareStatement("SELECT key, json FROM record WHERE kind = ?")) {
             query.setString(1, kind.name());
-            Map<String, String> found = new HashMap<>();
+            Map<String, String> records = new HashMap<>();
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
-                    found.put(row.getString(1), row.getString(2));
+                    records.put(row.getString(1), row.getString(2));
                 }
             }
-            return found;
+            return records;
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }

@@ -15,18 +15,25 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteJDBCLoader;
 
 /**
- * Loads SQLite's native library. The driver would load it with the first connection, where a failure would look like a
- * damaged database.
+ * Loads SQLite's native library explicitly. If the driver loaded the library on the first connection instead, a loading
+ * failure would be reported as a corrupt database.
  */
 public final class SqliteLibrary {
-    /** Where the driver unpacks the library, if not in {@code java.io.tmpdir}. */
+    /**
+     * The system property for the directory in which the driver unpacks the library. The default is
+     * {@code java.io.tmpdir}.
+     */
     private static final String DIRECTORY = "org.sqlite.tmpdir";
 
     private static final NativeLibrary LIBRARY = new NativeLibrary(
             "SQLite (sqlite-jdbc)",
             List.of(DIRECTORY, "org.sqlite.lib.path", "org.sqlite.lib.name", "org.sqlite.osinfo.architecture"));
 
-    /** Mentioned in the loader's message for the last location, which is rarely used. */
+    /**
+     * Text that identifies a driver error that can be ignored. As a last resort, the driver searches
+     * {@code java.library.path} for the library. The library is rarely installed there, so the resulting error does not
+     * explain why loading failed.
+     */
     private static final String LAST_RESORT = "java.library.path";
 
     private static final Logger log = LoggerFactory.getLogger(SqliteLibrary.class);
@@ -36,34 +43,37 @@ public final class SqliteLibrary {
     private SqliteLibrary() {}
 
     /**
-     * Loads the library unless already loaded, and leaves no file behind.
+     * Loads the library if it is not loaded yet. No temporary files are left behind.
      *
-     * @throws IOException if it cannot be loaded; the message says why and what to do
+     * @throws IOException if the library cannot be loaded; the message explains why and what to do
      */
     public static synchronized void require() throws IOException {
         if (isLoaded) {
             return;
         }
         try {
-            loadFromOwnDirectory();
+            loadFromTempDirectory();
             isLoaded = true;
         } catch (IOException e) {
             throw LIBRARY.failure(e);
         }
     }
 
-    /** The driver deletes its copy only at an exit that runs all shutdown hooks, and the gateway halts or is killed. */
-    private static void loadFromOwnDirectory() throws IOException {
-        String given = System.getProperty(DIRECTORY);
-        Path own = given == null
+    /**
+     * Unpacks the library into a temporary directory, loads it, and deletes the directory. The driver would delete its
+     * unpacked copy only in a shutdown hook, which does not run when the gateway halts or is killed.
+     */
+    private static void loadFromTempDirectory() throws IOException {
+        String configured = System.getProperty(DIRECTORY);
+        Path tempDirectory = configured == null
                 ? Files.createTempDirectory("rollcall-sqlite")
-                : Files.createTempDirectory(Path.of(given), "rollcall-sqlite");
-        System.setProperty(DIRECTORY, own.toString());
+                : Files.createTempDirectory(Path.of(configured), "rollcall-sqlite");
+        System.setProperty(DIRECTORY, tempDirectory.toString());
         try {
             load();
         } finally {
-            System.getProperties().compute(DIRECTORY, (name, value) -> given);
-            delete(own);
+            System.getProperties().compute(DIRECTORY, (name, value) -> configured);
+            delete(tempDirectory);
         }
     }
 
@@ -72,7 +82,9 @@ public final class SqliteLibrary {
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         loader.addAppender(logged);
-        loader.setAdditive(false); // it logs a stack trace for each location
+        // Keep the messages of the driver's library loader out of the gateway's log. The loader logs a stack trace for
+        // each location that it tries.
+        loader.setAdditive(false);
         try {
             SQLiteJDBCLoader.initialize();
         } catch (Exception | LinkageError e) {
@@ -83,16 +95,16 @@ public final class SqliteLibrary {
         }
     }
 
-    /** A loaded library needs its file no longer, except on Windows. */
+    /** Deletes the unpacked library. A loaded library no longer needs its file, except on Windows. */
     private static void delete(Path directory) {
         try {
             MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
         } catch (IOException e) {
-            log.warn("{} cannot be deleted ({}); delete it when this process has ended", directory, e.toString());
+            log.warn("{} cannot be deleted ({}); delete it after this process exits", directory, e.toString());
         }
     }
 
-    /** Returns the cause from the loader's log, since its exception does not contain it. */
+    /** Finds the root cause of a loading failure in the driver's log events, because the exception omits that cause. */
     private static Throwable reason(List<ILoggingEvent> logged, Throwable thrown) {
         return logged.stream()
                 .map(ILoggingEvent::getThrowableProxy)

@@ -23,17 +23,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads and verifies the whole store: each row's checksum, each namespace's number of rows, and that its history has no
- * gap. Throws an {@link IOException} that names the damage.
+ * Reads the whole store. While reading, this class verifies the checksum of each row, and checks that each namespace
+ * has the expected number of rows and no gaps in its history. If the store is corrupt, an {@link IOException} describes
+ * the problem.
  */
 final class SqliteReader {
     private final Connection connection;
     private final boolean hasBranches;
 
-    /** @param connection to a database of this version or an older one */
+    /** @param connection a connection to a database of the current or an earlier schema version */
     SqliteReader(Connection connection) throws SQLException {
         this.connection = connection;
-        this.hasBranches = Sqlite.number(connection, "PRAGMA user_version") >= Schema.WITH_BRANCHES;
+        this.hasBranches = Sqlite.queryInt(connection, "PRAGMA user_version") >= Schema.WITH_BRANCHES;
     }
 
     Map<NamespaceName, StoredNamespace> read() throws SQLException, IOException {
@@ -51,26 +52,26 @@ final class SqliteReader {
     }
 
     private StoredNamespace read(int number, String name, NamespaceBody body) throws SQLException, IOException {
-        Nodes nodes = new Nodes();
+        NodeSink nodes = new NodeSink();
         forEach("SELECT id, body, checksum FROM node WHERE namespace = ? ORDER BY id", Row.NODE, number, name, nodes);
-        Ended ended = new Ended();
+        EndedSessionSink ended = new EndedSessionSink();
         forEach("SELECT id, body, checksum FROM ended WHERE namespace = ?", Row.ENDED, number, name, ended);
         NodeMap byId = NodeMap.of(nodes.ascending);
-        Entries entries = new Entries(byId);
+        LogEntrySink entries = new LogEntrySink(byId);
         forEach(
                 "SELECT revision, body, checksum FROM step WHERE namespace = ? ORDER BY revision",
                 Row.LOG_ENTRY,
                 number,
                 name,
                 entries);
-        Started started = new Started();
+        BranchSink branches = new BranchSink();
         if (hasBranches) {
             forEach(
                     "SELECT first, body, checksum FROM branch WHERE namespace = ? ORDER BY first",
                     Row.BRANCH,
                     number,
                     name,
-                    started);
+                    branches);
         }
         NamespaceState state = NamespaceState.of(
                 body.revision(),
@@ -78,20 +79,20 @@ final class SqliteReader {
                 body.leader(),
                 byId,
                 ended.endedSessions,
-                Branches.of(started.oldestFirst));
-        require(name, state.nodes().size() == body.nodes(), "has not as many nodes as were written");
+                Branches.of(branches.oldestFirst));
+        require(name, state.nodes().size() == body.nodes(), "has a node count that does not match its stored rows");
         require(
                 name,
                 state.endedSessions().byNode().size() == body.ended(),
-                "has not as many ended sessions as were written");
+                "has an ended-session count that does not match its stored rows");
         require(
                 name,
-                body.branches() == null || body.branches() == started.oldestFirst.size(),
-                "has not as many branches as were written");
+                body.branches() == null || body.branches() == branches.oldestFirst.size(),
+                "has a branch count that does not match its stored rows");
         require(
                 name,
                 entries.oldestFirst.isEmpty() || entries.next == body.revision() + 1,
-                "has not the history up to its revision");
+                "has a change log whose last entry is not at the namespace's current revision");
         return new StoredNamespace(state, entries.oldestFirst);
     }
 
@@ -102,69 +103,70 @@ final class SqliteReader {
             try (ResultSet result = statement.executeQuery()) {
                 while (result.next()) {
                     long key = result.getLong(1);
-                    if (!sink.take(key, row.read(name, key, result.getBytes(2), result.getLong(3)))) {
-                        throw new IOException(name + " has a row out of place: " + row.table() + " " + key);
+                    if (!sink.accept(key, row.read(name, key, result.getBytes(2), result.getLong(3)))) {
+                        throw new IOException("namespace " + name + " has a row out of sequence (table \"" + row.table()
+                                + "\", key " + key + ")");
                     }
                 }
             }
         }
     }
 
-    private static void require(String namespace, boolean holds, String otherwise) throws IOException {
-        if (!holds) {
-            throw new IOException(namespace + " " + otherwise);
+    private static void require(String namespace, boolean condition, String problem) throws IOException {
+        if (!condition) {
+            throw new IOException("namespace " + namespace + " " + problem);
         }
     }
 
-    /** Takes rows in order; returns false for an impossible row. */
+    /** Consumes rows in key order. {@code accept} returns false if a row is out of sequence. */
     private interface Sink<T> {
-        boolean take(long key, T value) throws IOException;
+        boolean accept(long key, T value) throws IOException;
     }
 
-    private static final class Nodes implements Sink<Node> {
+    private static final class NodeSink implements Sink<Node> {
         private final List<Node> ascending = new ArrayList<>();
         private long last;
 
         @Override
-        public boolean take(long key, Node node) {
-            boolean isInPlace = node.id().value() == key && key > last;
+        public boolean accept(long key, Node node) {
+            boolean isValid = node.id().value() == key && key > last;
             ascending.add(node);
             last = key;
-            return isInPlace;
+            return isValid;
         }
     }
 
-    private static final class Ended implements Sink<SessionEnd[]> {
+    private static final class EndedSessionSink implements Sink<SessionEnd[]> {
         private EndedSessions endedSessions = EndedSessions.none();
 
         @Override
-        public boolean take(long key, SessionEnd[] newestFirst) {
+        public boolean accept(long key, SessionEnd[] newestFirst) {
             endedSessions = endedSessions.with(NodeId.of((int) key), List.of(newestFirst));
             return true;
         }
     }
 
-    private static final class Started implements Sink<Row.BranchBody> {
+    private static final class BranchSink implements Sink<Row.BranchBody> {
         private final List<Branches.Branch> oldestFirst = new ArrayList<>();
 
         @Override
-        public boolean take(long first, Row.BranchBody body) {
+        public boolean accept(long first, Row.BranchBody body) {
             oldestFirst.add(new Branches.Branch(body.number(), first));
             return true;
         }
     }
 
-    private static final class Entries implements Sink<Row.LogEntryBody> {
+    private static final class LogEntrySink implements Sink<Row.LogEntryBody> {
         private final NodeMap current;
         private final List<LogEntry> oldestFirst = new ArrayList<>();
         private long next;
 
-        Entries(NodeMap current) {
+        LogEntrySink(NodeMap current) {
             this.current = current;
         }
 
         @Override
-        public boolean take(long revision, Row.LogEntryBody body) throws IOException {
+        public boolean accept(long revision, Row.LogEntryBody body) throws IOException {
             boolean isNext = oldestFirst.isEmpty() || revision == next;
             oldestFirst.add(body.at(revision, current));
             next = revision + 1;

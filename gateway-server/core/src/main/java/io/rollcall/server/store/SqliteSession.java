@@ -27,8 +27,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to the store with its statements and the namespace numbers of its tables. After an error it is
- * discarded, with its cached state.
+ * One connection to the store, with its prepared statements. The tables refer to namespaces by numeric ids, which this
+ * session caches. After an error, the session is discarded together with its cached state.
  */
 final class SqliteSession implements AutoCloseable {
     private final Connection connection;
@@ -42,10 +42,13 @@ final class SqliteSession implements AutoCloseable {
     private final PreparedStatement putBranch;
     private final PreparedStatement dropBranches;
     private final PreparedStatement sizesOfEntries;
-    private final Map<NamespaceName, HeldEntries> held = new HashMap<>();
+    private final Map<NamespaceName, RetainedEntries> retained = new HashMap<>();
     private @Nullable AuditEndTable auditEnd;
 
-    /** @param connection to a database of the current schema; closed with this */
+    /**
+     * @param connection a connection to a database of the current schema version. Closing this session closes the
+     *     connection.
+     */
     SqliteSession(Connection connection) throws SQLException {
         this.connection = connection;
         putNamespace =
@@ -99,7 +102,7 @@ final class SqliteSession implements AutoCloseable {
     private void fill(NamespaceName namespace, StoredNamespace stored) throws SQLException, IOException {
         NamespaceState state = stored.state();
         String name = namespace.value();
-        int number = numbers.computeIfAbsent(namespace, fresh -> numbers.size() + 1);
+        int number = numbers.computeIfAbsent(namespace, unused -> numbers.size() + 1);
         for (Node node : state.nodes().values()) {
             put(putNode, Row.NODE, number, name, node.id().value(), node);
         }
@@ -119,8 +122,11 @@ final class SqliteSession implements AutoCloseable {
         return state.endedSessions().of(id).toArray(SessionEnd[]::new);
     }
 
-    /** Drops the audit log's lines that an earlier process has left, once its file is forced. */
-    void forgetForced(AuditEnd end) throws SQLException, IOException {
+    /**
+     * Deletes the audit lines that an earlier gateway process stored in the database. These copies are no longer
+     * needed, because the audit log file was fsynced at startup.
+     */
+    void deleteSyncedAuditLines(AuditEnd end) throws SQLException, IOException {
         if (!end.equals(AuditEnd.NONE) && AuditEndTable.hasLines(connection)) {
             commit(List.of(), end);
         }
@@ -135,7 +141,7 @@ final class SqliteSession implements AutoCloseable {
         return prepared;
     }
 
-    /** A transaction that writes a page and changes nothing. */
+    /** Checks that the store is writable, with a transaction that writes a page but changes no data. */
     void probe() throws SQLException, IOException {
         Sqlite.inTransaction(connection, statement -> statement.execute("UPDATE registry SET id = id"));
     }
@@ -143,7 +149,7 @@ final class SqliteSession implements AutoCloseable {
     private void write(NamespaceChanges changes) throws SQLException, IOException {
         NamespaceState after = changes.after();
         String name = changes.namespace().value();
-        int number = numbers.computeIfAbsent(changes.namespace(), fresh -> numbers.size() + 1);
+        int number = numbers.computeIfAbsent(changes.namespace(), unused -> numbers.size() + 1);
         List<LogEntry> entries = changes.entries();
         for (Map.Entry<NodeId, Boolean> touched : ChangedNodes.of(entries).entrySet()) {
             NodeId id = touched.getKey();
@@ -157,7 +163,7 @@ final class SqliteSession implements AutoCloseable {
                 put(putEnded, Row.ENDED, number, name, id.value(), ended(after, id));
             }
         }
-        HeldEntries kept = held(changes.namespace(), number);
+        RetainedEntries retention = retainedEntries(changes.namespace(), number);
         Map<Long, Integer> sizes = new HashMap<>();
         for (LogEntry entry : entries) {
             sizes.put(
@@ -166,12 +172,13 @@ final class SqliteSession implements AutoCloseable {
         }
         writeBranches(
                 number, name, after.branches().oldestFirst(), entries.get(0).revision());
-        run(dropEntries, number, kept.add(entries, entry -> sizes.getOrDefault(entry.revision(), 0)) - 1);
+        run(dropEntries, number, retention.add(entries, entry -> sizes.getOrDefault(entry.revision(), 0)) - 1);
         putNamespace(number, name, NamespaceBody.of(after));
     }
 
     /**
-     * Writes the branch that begins with this batch, if any, and deletes earlier branches that are no longer needed.
+     * If this batch starts a new branch of the history (comparable to a PostgreSQL timeline), writes a row for that
+     * branch and deletes the rows of branches that the namespace no longer retains.
      */
     private void writeBranches(int number, String name, List<Branches.Branch> branches, long firstOfBatch)
             throws SQLException, IOException {
@@ -183,8 +190,11 @@ final class SqliteSession implements AutoCloseable {
         }
     }
 
-    /** Assigns one branch to the whole history of namespaces from before branches existed. */
-    void beginBranches(SecureRandom random) throws SQLException, IOException {
+    /**
+     * Migrates namespaces that were written before the schema recorded history branches. Each namespace gets a single
+     * branch that covers its whole history.
+     */
+    void assignInitialBranches(SecureRandom random) throws SQLException, IOException {
         Sqlite.inTransaction(connection, statement -> {
             for (Map.Entry<NamespaceName, Integer> namespace : numbers.entrySet()) {
                 put(
@@ -193,7 +203,7 @@ final class SqliteSession implements AutoCloseable {
                         namespace.getValue(),
                         namespace.getKey().value(),
                         1,
-                        new BranchBody(RegistryIds.branch(random)));
+                        new BranchBody(RegistryIds.newBranch(random)));
             }
         });
     }
@@ -207,7 +217,7 @@ final class SqliteSession implements AutoCloseable {
         putNamespace.executeUpdate();
     }
 
-    /** @return the size of the body */
+    /** Writes one row, and returns the length of its JSON body. */
     private static <T> int put(PreparedStatement statement, Row<T> row, int number, String name, long key, T value)
             throws SQLException, IOException {
         String body = row.write(value);
@@ -219,20 +229,23 @@ final class SqliteSession implements AutoCloseable {
         return body.length();
     }
 
-    /** Returns the entries held for a namespace; read once, since only this session writes them. */
-    private HeldEntries held(NamespaceName namespace, int number) throws SQLException {
-        HeldEntries known = held.get(namespace);
-        if (known == null) {
-            known = new HeldEntries();
+    /**
+     * Returns the object that tracks which of a namespace's change log entries are retained. This information is loaded
+     * from the database on first use and then cached. Caching is safe because only this session writes those entries.
+     */
+    private RetainedEntries retainedEntries(NamespaceName namespace, int number) throws SQLException {
+        RetainedEntries cached = retained.get(namespace);
+        if (cached == null) {
+            cached = new RetainedEntries();
             sizesOfEntries.setInt(1, number);
             try (ResultSet row = sizesOfEntries.executeQuery()) {
                 while (row.next()) {
-                    known.held(row.getLong(1), row.getInt(2));
+                    cached.addExisting(row.getLong(1), row.getInt(2));
                 }
             }
-            held.put(namespace, known);
+            retained.put(namespace, cached);
         }
-        return known;
+        return cached;
     }
 
     private static void run(PreparedStatement statement, int number, long key) throws SQLException {
@@ -241,7 +254,7 @@ final class SqliteSession implements AutoCloseable {
         statement.executeUpdate();
     }
 
-    /** Closes the session, with a checkpoint of the write-ahead log if possible. */
+    /** Closes the connection, which makes SQLite checkpoint the write-ahead log if possible. */
     @Override
     public void close() throws SQLException {
         connection.close();

@@ -18,26 +18,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the registry in an SQLite database, {@value #FILE}. A batch is one transaction; once {@link #commit} returns,
- * it is on disk (write-ahead log, {@code synchronous=FULL}).
+ * Stores the registry in an SQLite database, {@value #FILE}. Each batch is one transaction and is durable when
+ * {@link #commit} returns (write-ahead log, {@code synchronous=FULL}).
  *
- * <pre>
- *   commit ──▶ still the same file? ──▶ session (a new one after a failure) ──▶ BEGIN … rows … COMMIT
- * </pre>
+ * <p>A commit first checks that the database file has not been moved or replaced, and then writes its rows through a
+ * {@link SqliteSession}. A failed session is discarded and the next commit opens a new one, so the store recovers as
+ * soon as the cause, such as a full disk, is fixed. The database is read only at startup, because the registry is
+ * served from memory.
  *
- * The database is read only at startup, since the registry is in memory. A failed session is discarded and the next
- * attempt opens another, so the store recovers as soon as the disk has room again.
- *
- * <p>Threads: one at a time.
+ * <p>Not thread-safe: only one thread may use the store at a time.
  */
 public final class SqliteStore implements RegistryStore {
-    /** The database's name in the gateway's directory. */
+    /** The name of the database file in the gateway's data directory. */
     public static final String FILE = "registry.db";
 
     private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
 
-    /** Free space required to recover a failed store; with less it would fail again at the next change. */
-    private static final long LEAST_ROOM_BYTES = 256 << 10;
+    /**
+     * The free disk space that {@link #probe} requires before it reports the store as writable. With less space, the
+     * probe could succeed although the next commit would fail.
+     */
+    private static final long MIN_FREE_BYTES = 256 << 10;
 
     private final DatabaseFile file;
     private final Object fileKey;
@@ -46,8 +47,12 @@ public final class SqliteStore implements RegistryStore {
     private final Supplier<AuditEnd> auditEnd;
     private @Nullable SqliteSession session;
 
-    /** What the check after a crash has read, until it is loaded or outdated. */
-    private @Nullable Map<NamespaceName, StoredNamespace> checked;
+    /**
+     * A cached result for {@link #load}. After a crash, the integrity check reads all namespaces, and keeping them here
+     * avoids a second read. Null if the check did not read them, if {@link #load} has already returned them, or if a
+     * commit has made them stale.
+     */
+    private @Nullable Map<NamespaceName, StoredNamespace> preloaded;
 
     private SqliteStore(
             DatabaseFile file,
@@ -55,7 +60,7 @@ public final class SqliteStore implements RegistryStore {
             String registryId,
             long branch,
             Supplier<AuditEnd> auditEnd,
-            @Nullable Map<NamespaceName, StoredNamespace> checked)
+            @Nullable Map<NamespaceName, StoredNamespace> preloaded)
             throws IOException {
         this.file = file;
         this.fileKey = file.key();
@@ -63,24 +68,25 @@ public final class SqliteStore implements RegistryStore {
         this.registryId = registryId;
         this.branch = branch;
         this.auditEnd = auditEnd;
-        this.checked = checked;
+        this.preloaded = preloaded;
     }
 
     /**
      * Opens the store, or creates it if there is none.
      *
-     * @param directory locked by the caller ({@link DataDirectory})
-     * @throws IOException if it cannot be used, is damaged, or was written by a newer program; the message says what to
-     *     do, and nothing was changed
+     * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
+     * @throws IOException if the store cannot be used, is damaged, or was written by a newer gateway. The store is left
+     *     unchanged, and the message explains what to do.
      */
     public static SqliteStore open(Path directory, SecureRandom random) throws IOException {
         return open(directory, random, () -> AuditEnd.NONE);
     }
 
     /**
-     * As {@link #open(Path, SecureRandom)}.
+     * Like {@link #open(Path, SecureRandom)}, but also stores the tail of the audit log.
      *
-     * @param auditEnd stored with each commit, whose lines are already written
+     * @param auditEnd supplies the tail of the audit log. The supplier is called for each commit, after the audit lines
+     *     of that commit have been written.
      */
     public static SqliteStore open(Path directory, SecureRandom random, Supplier<AuditEnd> auditEnd)
             throws IOException {
@@ -96,25 +102,25 @@ public final class SqliteStore implements RegistryStore {
         SqliteLibrary.require();
         DatabaseFile file = DatabaseFile.in(directory);
         file.inspect();
-        boolean isNew = !file.isFilled();
-        file.makeForOwnerOnly();
+        boolean isNew = !file.isNonEmpty();
+        file.createOwnerOnly();
         try {
-            if (file.isCopy()) {
+            if (file.isBackup()) {
                 new BackupAdoption(file, schema).adopt(random);
             }
-            Map<NamespaceName, StoredNamespace> checked = isNew ? null : requireSound(file, schema);
+            Map<NamespaceName, StoredNamespace> preloaded = isNew ? null : checkIntegrity(file, schema);
             Connection connection = Sqlite.connect(file);
             try {
                 int version = schema.upgrade(connection);
                 String registryId = registryId(connection, random);
                 SqliteSession session = new SqliteSession(connection);
                 if (version < Schema.WITH_BRANCHES) {
-                    session.beginBranches(random);
-                    checked = null; // it lacks them
+                    session.assignInitialBranches(random);
+                    preloaded = null; // the migration above has made the preloaded namespaces stale
                 }
-                session.forgetForced(auditEnd.get());
-                log.info("{} {}, registry {}", isNew ? "made" : "opened", file.path(), registryId);
-                return new SqliteStore(file, session, registryId, RegistryIds.branch(random), auditEnd, checked);
+                session.deleteSyncedAuditLines(auditEnd.get());
+                log.info("{} the store {} with registry id {}", isNew ? "created" : "opened", file.path(), registryId);
+                return new SqliteStore(file, session, registryId, RegistryIds.newBranch(random), auditEnd, preloaded);
             } catch (SQLException | IOException | RuntimeException | Error e) {
                 Sqlite.close(connection, e);
                 throw e;
@@ -125,39 +131,44 @@ public final class SqliteStore implements RegistryStore {
     }
 
     /**
-     * Returns the end of the audit log that the store in this directory has kept; none if there is no store. Changes
-     * nothing.
+     * Returns the audit log tail stored in the given directory, or {@link AuditEnd#NONE} if there is no store. Does not
+     * modify the store.
      *
-     * @param directory locked by the caller
-     * @throws IOException as {@link #open}
+     * @param directory the data directory, which the caller must have locked
+     * @throws IOException under the same conditions as {@link #open}
      */
     public static AuditEnd auditEnd(Path directory) throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = DatabaseFile.in(directory);
         file.inspect();
-        if (!file.isFilled()) {
+        if (!file.isNonEmpty()) {
             return AuditEnd.NONE;
         }
-        try (Connection connection = Sqlite.connectToLook(file)) {
-            return Sqlite.number(connection, "PRAGMA application_id") == DatabaseFile.LIVE
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            return Sqlite.queryInt(connection, "PRAGMA application_id") == DatabaseFile.LIVE
                     ? AuditEndTable.read(connection)
-                    : AuditEnd.NONE; // a backup copy
+                    : AuditEnd.NONE; // a backup contains no audit log tail
         } catch (SQLException e) {
-            throw Sqlite.failure(file, e); // lines that it keeps must be back before others are written
+            // Fail instead of returning NONE. The store may hold audit lines that must be restored to the log file
+            // before new lines are appended.
+            throw Sqlite.failure(file, e);
         }
     }
 
     /**
-     * Checks without changing anything: closing a normal connection would checkpoint the log.
+     * Checks the database without modifying it. The connection is read-only, because closing a writable connection
+     * would checkpoint the write-ahead log into a database that may be corrupt.
      *
-     * @return all namespaces; null: they did not have to be read
+     * @return all namespaces, or null if the check did not need to read them
      */
-    private static @Nullable Map<NamespaceName, StoredNamespace> requireSound(DatabaseFile file, Schema schema)
+    private static @Nullable Map<NamespaceName, StoredNamespace> checkIntegrity(DatabaseFile file, Schema schema)
             throws SQLException, IOException {
-        try (Connection connection = Sqlite.connectToLook(file)) {
-            Sqlite.requireSound(file, connection);
-            schema.requireKnown(connection);
-            return file.hasLog() ? read(file, connection) : null; // the log may belong to another database
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Sqlite.checkIntegrity(file, connection);
+            schema.requireSupported(connection);
+            // If a write-ahead log (WAL) exists, read and verify every row. This detects a WAL that was left behind by
+            // a different database.
+            return file.hasWal() ? read(file, connection) : null;
         }
     }
 
@@ -170,13 +181,12 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    /** Returns the stored id, or a new one for a new store. */
+    /** Returns the registry id. If the store is new, an id is generated and stored first. */
     private static String registryId(Connection connection, SecureRandom random) throws SQLException, IOException {
-        if (Sqlite.number(connection, "PRAGMA application_id") != DatabaseFile.LIVE) {
-            Sqlite.inTransaction(
-                    connection, statement -> DatabaseFile.becomeLive(statement, RegistryIds.fresh(random)));
+        if (Sqlite.queryInt(connection, "PRAGMA application_id") != DatabaseFile.LIVE) {
+            Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, RegistryIds.newId(random)));
         }
-        return Sqlite.text(connection, "SELECT id FROM registry");
+        return Sqlite.queryString(connection, "SELECT id FROM registry");
     }
 
     @Override
@@ -191,10 +201,10 @@ public final class SqliteStore implements RegistryStore {
 
     @Override
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
-        Map<NamespaceName, StoredNamespace> known = checked;
-        checked = null;
+        Map<NamespaceName, StoredNamespace> cached = preloaded;
+        preloaded = null;
         try {
-            return known != null ? known : read(file, session().connection());
+            return cached != null ? cached : read(file, session().connection());
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
@@ -202,44 +212,48 @@ public final class SqliteStore implements RegistryStore {
 
     @Override
     public void commit(List<NamespaceChanges> batch) throws IOException {
-        checked = null;
+        preloaded = null;
         AuditEnd end = auditEnd.get();
         attempt(usable -> usable.commit(batch, end));
     }
 
     @Override
     public void probe() throws IOException {
-        long room = Files.getFileStore(file.path()).getUsableSpace();
-        if (room < LEAST_ROOM_BYTES) {
-            throw new IOException(file.path() + " has no room on its disk (" + room + " bytes); make room there");
+        long freeBytes = Files.getFileStore(file.path()).getUsableSpace();
+        if (freeBytes < MIN_FREE_BYTES) {
+            throw new IOException(
+                    file.path() + " is on a full disk (" + freeBytes + " bytes free); make more disk space available");
         }
         attempt(SqliteSession::probe);
     }
 
     private interface Attempt {
-        void with(SqliteSession session) throws SQLException, IOException;
+        void run(SqliteSession session) throws SQLException, IOException;
     }
 
     private void attempt(Attempt attempt) throws IOException {
         try {
             requireSameFile();
-            attempt.with(session());
+            attempt.run(session());
         } catch (SQLException e) {
             dropSession();
             throw Sqlite.failure(file, e);
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
+            OutOfMemory.exitIfOutOfMemory(e);
             dropSession();
             throw e;
         }
     }
 
-    /** SQLite would go on writing to a file that was unlinked, and the changes would be lost at a restart. */
+    /**
+     * Fails if the database file was moved, deleted or replaced. Without this check, SQLite would keep writing to the
+     * old file, and the changes would be lost at the next restart.
+     */
     private void requireSameFile() throws IOException {
         if (!Files.exists(file.path()) || !file.key().equals(fileKey)) {
             throw new IOException(
-                    file.path() + " was moved, deleted or replaced while the gateway ran; stop the gateway"
-                            + " before you do that, and start it again now");
+                    file.path() + " was moved, deleted or replaced while the gateway was running; restart the"
+                            + " gateway now. In the future, stop the gateway before you change this file");
         }
     }
 
@@ -259,7 +273,7 @@ public final class SqliteStore implements RegistryStore {
             try {
                 failed.close();
             } catch (SQLException e) {
-                log.warn("a failed connection to {} could not be closed", file.path(), e);
+                log.warn("could not close a failed connection to {}", file.path(), e);
             }
         }
     }

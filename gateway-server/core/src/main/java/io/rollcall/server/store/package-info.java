@@ -1,4 +1,4 @@
-/** Storage engines of the registry, behind {@link io.rollcall.server.registry.RegistryStore}. */
+/** Storage engines for the registry, which implement {@link io.rollcall.server.registry.RegistryStore}. */
 @NullMarked
 package io.rollcall.server.store;
 

@@ -8,19 +8,21 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses requests after the interceptors, so that a malformed request is refused, counted and audited like all others.
- * gRPC parses before them, answers UNKNOWN and logs a stack trace, so any member could fill the log.
+ * Defers the parsing of requests until after the interceptors have run, so that a malformed request is refused, counted
+ * and audited like any other invalid request. By default, gRPC parses a request before the interceptors see it. If
+ * parsing fails, gRPC returns UNKNOWN and logs a stack trace, which would let any node flood the log.
  */
 final class DeferredParsing {
     /**
-     * Passes the stream through without a copy, which gRPC's own marshaller would make through a buffer of 8 KiB. It is
-     * read before the call continues.
+     * A marshaller that passes the raw message stream through unchanged. gRPC's own stream marshaller would copy the
+     * message through an 8 KiB buffer. That copy is unnecessary here, because the stream is fully read before the call
+     * continues.
      */
     static final Marshaller<InputStream> BYTES = new Marshaller<>() {
         @Override
@@ -38,38 +40,38 @@ final class DeferredParsing {
 
     static ServerServiceDefinition of(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
-        service.getMethods().forEach(method -> methods.add(refusing(method)));
+        service.getMethods().forEach(method -> methods.add(withRefusingMarshaller(method)));
         ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
                         service.getServiceDescriptor().getName())
                 .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder refusing = ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(refusing::addMethod);
-        return ServerInterceptors.useMarshalledMessages(refusing.build(), BYTES);
+        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
+        methods.forEach(definition::addMethod);
+        return ServerInterceptors.useMarshalledMessages(definition.build(), BYTES);
     }
 
-    private static <Q, R> ServerMethodDefinition<Q, R> refusing(ServerMethodDefinition<Q, R> method) {
+    private static <Q, R> ServerMethodDefinition<Q, R> withRefusingMarshaller(ServerMethodDefinition<Q, R> method) {
         MethodDescriptor<Q, R> descriptor = method.getMethodDescriptor();
         return ServerMethodDefinition.create(
                 descriptor.toBuilder()
-                        .setRequestMarshaller(new Refusing<>(descriptor.getRequestMarshaller()))
+                        .setRequestMarshaller(new RefusingMarshaller<>(descriptor.getRequestMarshaller()))
                         .build(),
                 method.getServerCallHandler());
     }
 
     /**
-     * Discards unknown fields: nothing reads them, and many small ones take about seventy times their wire size in
-     * memory.
+     * Returns the request without its unknown protobuf fields. The gateway never reads unknown fields, and a request
+     * with many small ones takes about 70 times its wire size in memory.
      */
-    @SuppressWarnings("unchecked") // a message of its own builder
+    @SuppressWarnings("unchecked") // Safe: toBuilder().build() returns the same message type.
     private static <Q> Q withoutUnknownFields(Q request) {
-        UnknownFieldSet none = UnknownFieldSet.getDefaultInstance();
-        return request instanceof Message message && !message.getUnknownFields().equals(none)
-                ? (Q) message.toBuilder().setUnknownFields(none).build()
+        UnknownFieldSet empty = UnknownFieldSet.getDefaultInstance();
+        return request instanceof Message message && !message.getUnknownFields().equals(empty)
+                ? (Q) message.toBuilder().setUnknownFields(empty).build()
                 : request;
     }
 
-    private record Refusing<Q>(Marshaller<Q> marshaller) implements Marshaller<Q> {
+    private record RefusingMarshaller<Q>(Marshaller<Q> marshaller) implements Marshaller<Q> {
         @Override
         public InputStream stream(Q value) {
             return marshaller.stream(value);
@@ -79,9 +81,9 @@ final class DeferredParsing {
         public Q parse(InputStream stream) {
             try {
                 return withoutUnknownFields(marshaller.parse(stream));
-            } catch (RuntimeException e) { // any exception is caused by the caller's bytes
+            } catch (RuntimeException e) { // Any exception here is caused by the caller's input.
                 throw Refusal.BAD_MESSAGE.because(
-                        "request: cannot be read (expected: protobuf, texts in UTF-8, no larger than it may be)");
+                        "the request cannot be parsed; it must be valid protobuf, use UTF-8 strings and fit the size limit");
             }
         }
     }

@@ -13,80 +13,97 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the network from using all direct memory. The rest is for the store, the audit log and the console, whose
- * threads would otherwise fail because of replies that a tenant leaves unread.
+ * Limits the direct memory that network buffers may use. The rest of the direct memory stays available to the store,
+ * the audit log and the console. Without the limit, a tenant that does not read its responses could fill direct memory
+ * and make those components fail.
  *
- * <p>Netty has a limit of its own only where it may allocate past the JVM, which takes {@code --add-opens
- * java.base/java.nio=ALL-UNNAMED}. An allocation beyond it fails at once. Without that option all share the JVM's limit,
- * at which the event loop first collects garbage and sleeps, half a second each time ({@code
- * java.nio.Bits.reserveMemory}).
+ * <p>Netty enforces its own limit only if it can bypass the JVM's direct memory accounting, which requires the JVM
+ * option {@code --add-opens java.base/java.nio=ALL-UNNAMED}. With the option, an allocation above Netty's limit fails
+ * immediately. Without the option, Netty shares the JVM's limit with the rest of the process, and each allocation that
+ * hits the limit makes the event loop trigger a garbage collection and sleep for half a second (see
+ * {@code java.nio.Bits.reserveMemory}).
  */
 public final class DirectMemory {
-    private static final String NETTY_LIMIT = "io.netty.maxDirectMemory";
-    private static final String PAST_THE_JVM = "io.netty.tryReflectionSetAccessible";
+    private static final String NETTY_LIMIT_PROPERTY = "io.netty.maxDirectMemory";
+    private static final String REFLECTION_PROPERTY = "io.netty.tryReflectionSetAccessible";
     private static final int NETWORK_QUARTERS = 3;
 
-    /** Size of a gRPC message header: a flag and the length. */
-    private static final int FRAME_HEADER = 5;
+    /** The size of a gRPC message prefix: a compression flag and the length. */
+    private static final int FRAME_HEADER_BYTES = 5;
 
-    private static final int LARGEST_BUFFER = 1 << 20;
+    private static final int MAX_BUFFER_BYTES = 1 << 20;
 
-    /** The size of most replies. */
-    private static final int SMALL_REPLY = 64 << 10;
+    /**
+     * The maximum size of a "small" reply, in bytes. Most replies are small. For a small reply, the check for available
+     * direct memory is skipped as long as Netty uses less than half of its limit.
+     */
+    private static final int SMALL_REPLY_BYTES = 64 << 10;
 
-    /** What the JVM allocates, of which netty's buffers are a part unless it may allocate past the JVM. */
-    private static final List<BufferPoolMXBean> OF_THE_JVM =
+    /** The JVM's direct buffer pools. They include Netty's buffers unless Netty bypasses the JVM's accounting. */
+    private static final List<BufferPoolMXBean> JVM_POOLS =
             ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                     .filter(pool -> pool.getName().equals("direct"))
                     .toList();
 
     private DirectMemory() {}
 
-    /** Call it before any class of netty is used. What a JVM option sets is kept. */
+    /**
+     * Limits Netty to three quarters of the direct memory, unless JVM options specify otherwise. Must be called before
+     * any Netty class is used.
+     */
     public static void limit() {
-        if (System.getProperty(PAST_THE_JVM) == null) {
-            System.setProperty(PAST_THE_JVM, "true");
+        if (System.getProperty(REFLECTION_PROPERTY) == null) {
+            System.setProperty(REFLECTION_PROPERTY, "true");
         }
-        if (System.getProperty(NETTY_LIMIT) == null) {
-            System.setProperty(NETTY_LIMIT, Long.toString(most() / 4 * NETWORK_QUARTERS));
+        if (System.getProperty(NETTY_LIMIT_PROPERTY) == null) {
+            System.setProperty(NETTY_LIMIT_PROPERTY, Long.toString(jvmLimit() / 4 * NETWORK_QUARTERS));
         }
     }
 
     /**
-     * Returns if there is room for a reply: allocates that much and releases it. gRPC then finds it in the same
-     * thread's cache or arena. Small replies skip this while memory is plentiful, to keep heartbeats cheap.
+     * Checks that there is enough direct memory for a reply, by allocating that amount and releasing it again. The
+     * released memory stays in the allocator's pool for this thread and is therefore available when gRPC writes the
+     * reply. To keep heartbeats cheap, the check is skipped for small replies while less than half of Netty's limit is
+     * in use.
      *
-     * @throws OutOfMemoryError otherwise
+     * @throws OutOfMemoryError if the memory is not available
      */
-    static void require(ByteBufAllocator from, KnownLength reply) {
+    static void require(ByteBufAllocator allocator, KnownLength reply) {
         int bytes = length(reply);
-        if (bytes > SMALL_REPLY || !isPlentiful()) {
-            require(from, bytes);
+        if (bytes > SMALL_REPLY_BYTES || !isLessThanHalfUsed()) {
+            require(allocator, bytes);
         }
     }
 
-    /** Asks the JVM's pool only if netty allocates from it: each reply comes here. */
-    private static boolean isPlentiful() {
+    /**
+     * Returns whether less than half of Netty's direct memory limit is in use. This method runs for every small reply,
+     * so it avoids querying the JVM's buffer pools when Netty tracks its own usage.
+     */
+    private static boolean isLessThanHalfUsed() {
         long used = PlatformDependent.useDirectBufferNoCleaner() ? PlatformDependent.usedDirectMemory() : used();
         return used < PlatformDependent.maxDirectMemory() / 2;
     }
 
-    /** Returns the bytes outside the heap that are in use for messages and files. Any thread. */
+    /** Returns the number of off-heap bytes in use for messages and files. May be called from any thread. */
     public static long used() {
         long used =
                 PlatformDependent.useDirectBufferNoCleaner() ? Math.max(0, PlatformDependent.usedDirectMemory()) : 0;
-        for (BufferPoolMXBean pool : OF_THE_JVM) {
+        for (BufferPoolMXBean pool : JVM_POOLS) {
             used += pool.getMemoryUsed();
         }
         return used;
     }
 
-    /** gRPC writes into buffers of at most a mebibyte; all of them are needed at once. */
-    private static void require(ByteBufAllocator from, int bytes) {
-        ByteBuf buffer = from.directBuffer(Math.min(bytes + FRAME_HEADER, LARGEST_BUFFER));
+    /**
+     * Allocates the given number of bytes in buffers of at most 1 MiB, as gRPC does when it writes a message, and then
+     * releases the buffers. The recursion keeps all buffers allocated at the same time, because gRPC needs them all
+     * together.
+     */
+    private static void require(ByteBufAllocator allocator, int bytes) {
+        ByteBuf buffer = allocator.directBuffer(Math.min(bytes + FRAME_HEADER_BYTES, MAX_BUFFER_BYTES));
         try {
-            if (bytes > LARGEST_BUFFER) {
-                require(from, bytes - LARGEST_BUFFER);
+            if (bytes > MAX_BUFFER_BYTES) {
+                require(allocator, bytes - MAX_BUFFER_BYTES);
             }
         } finally {
             buffer.release();
@@ -97,16 +114,19 @@ public final class DirectMemory {
         try {
             return reply.available();
         } catch (IOException e) {
-            throw new UncheckedIOException("a reply that cannot be read", e);
+            throw new UncheckedIOException("cannot determine the size of a reply", e);
         }
     }
 
-    /** Returns the JVM's limit in bytes: {@code -XX:MaxDirectMemorySize}, by default the maximum heap. */
-    private static long most() {
+    /**
+     * Returns the JVM's direct memory limit in bytes. This is {@code -XX:MaxDirectMemorySize} if that option is set,
+     * and otherwise the maximum heap size.
+     */
+    private static long jvmLimit() {
         @Nullable HotSpotDiagnosticMXBean bean = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        long given = bean == null
-                ? 0 // not HotSpot
+        long configured = bean == null
+                ? 0 // This JVM is not HotSpot, so the option cannot be read.
                 : Long.parseLong(bean.getVMOption("MaxDirectMemorySize").getValue());
-        return given > 0 ? given : Runtime.getRuntime().maxMemory();
+        return configured > 0 ? configured : Runtime.getRuntime().maxMemory();
     }
 }

@@ -9,8 +9,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.identity.CertificateFacts;
-import io.rollcall.server.identity.ClientTrust;
+import io.rollcall.server.identity.CertificateInfo;
+import io.rollcall.server.identity.ClientTrustManager;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -20,10 +20,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gateway's gRPC port: mutual TLS, and limits on what one connection may cost.
+ * The gRPC server on the node port, to which tenants' nodes connect. The server requires mutual TLS and limits the
+ * resources that each connection can use.
  *
- * <p>Threads: services and interceptors run on netty's event loops ({@code directExecutor}) and must not block. {@link
- * #start} and {@link #close} belong to one owner; {@link #prepare} may be called from another thread.
+ * <p>Services and interceptors run on Netty's event loops ({@code directExecutor}) and must not block. {@link #start}
+ * and {@link #close} must not be called concurrently; {@link #prepareCertificate} may be called from another thread.
  */
 public final class GrpcEndpoint implements AutoCloseable {
     static {
@@ -31,61 +32,62 @@ public final class GrpcEndpoint implements AutoCloseable {
     }
 
     /**
-     * The flow control window of a connection: HTTP/2's initial value (RFC 9113 §6.9.2). gRPC would let it grow with
-     * the bandwidth, to megabytes for each of many connections.
+     * The flow control window of a connection, fixed at HTTP/2's initial value (RFC 9113 §6.9.2). By default, gRPC
+     * grows the window with the bandwidth, which could cost megabytes per connection.
      */
     private static final int WINDOW_BYTES = 65_535;
 
     private final Settings settings;
-    private final Duration drain;
-    private final ClientTrust trust;
+    private final Duration drainTimeout;
+    private final ClientTrustManager trust;
     private final Clock clock;
-    private final RenewableTls tls;
-    private final OpenSockets sockets;
+    private final ReloadableSslContext tls;
+    private final SocketTracker sockets;
     private final Server server;
     private volatile int port;
 
     /**
-     * Creates an endpoint that does not listen yet.
+     * Creates an endpoint that is not yet listening.
      *
-     * @param drain how long open calls may go on once the endpoint closes
-     * @param sockets owned by the endpoint from now on
-     * @param connections notified of each connection after its handshake
-     * @param outermostFirst the interceptors of all services, in the order in which a call passes them
-     * @param tracers notified of every call, also of unknown methods
-     * @param clock for the dates of the server's certificate
-     * @throws IllegalArgumentException if certificate or key cannot be used; the message names the file and what to do
+     * @param drainTimeout how long open calls may continue after {@link #close} is called
+     * @param sockets tracks the accepted sockets; closing this endpoint also closes the tracker
+     * @param connectionFilter the filter that is notified of each connection after its handshake
+     * @param interceptors the interceptors for all services, outermost first
+     * @param tracers the tracers for every call, including calls to unknown methods
+     * @param clock the clock for checking the validity period of the server certificate
+     * @throws IllegalArgumentException if the certificate or key cannot be used; the message names the file and a
+     *     remedy
      * @throws IllegalStateException if the native TLS library is missing
      */
     public GrpcEndpoint(
             Settings settings,
-            Duration drain,
-            ClientTrust trust,
-            OpenSockets sockets,
-            ServerTransportFilter connections,
-            List<ServerInterceptor> outermostFirst,
+            Duration drainTimeout,
+            ClientTrustManager trust,
+            SocketTracker sockets,
+            ServerTransportFilter connectionFilter,
+            List<ServerInterceptor> interceptors,
             List<ServerServiceDefinition> services,
             List<ServerStreamTracer.Factory> tracers,
             Clock clock) {
         GrpcLogFilter.install();
         this.settings = settings;
         this.port = settings.get(Setting.PORT);
-        this.drain = drain;
+        this.drainTimeout = drainTimeout;
         this.trust = trust;
         this.clock = clock;
         this.sockets = sockets;
-        ServerCertificate certificate =
-                ServerCertificate.load(settings.get(Setting.CERTIFICATE), settings.get(Setting.KEY), clock.instant());
-        this.tls = new RenewableTls(ServerTls.context(certificate, trust, settings), certificate.facts());
+        ServerCertificate certificate = ServerCertificate.load(
+                settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY), clock.instant());
+        this.tls = new ReloadableSslContext(ServerTls.context(certificate, trust, settings), certificate.chainInfo());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(settings.get(Setting.HOST), settings.get(Setting.PORT)))
                 .sslContext(tls)
-                .channelFactory(sockets.listeners())
+                .channelFactory(sockets.serverChannelFactory())
                 .bossEventLoopGroup(sockets.acceptor())
                 .workerEventLoopGroup(sockets.eventLoops())
                 .directExecutor()
-                .addTransportFilter(MemoryGuard.around(sockets.finder()))
-                .addTransportFilter(MemoryGuard.around(connections))
+                .addTransportFilter(OutOfMemoryGuard.around(sockets.socketLookupFilter()))
+                .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
                 .handshakeTimeout(settings.get(Setting.HANDSHAKE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMetadataSize(settings.get(Setting.MAX_HEADER_SIZE))
                 .maxInboundMessageSize(settings.get(Setting.MAX_MESSAGE_SIZE))
@@ -94,22 +96,26 @@ public final class GrpcEndpoint implements AutoCloseable {
                 .maxRstFramesPerWindow(
                         settings.get(Setting.MAX_RESETS),
                         Math.toIntExact(settings.get(Setting.RESET_WINDOW).toSeconds()))
-                .permitKeepAliveTime(settings.get(Setting.CLIENT_PING_INTERVAL).toMillis(), TimeUnit.MILLISECONDS)
+                .permitKeepAliveTime(settings.get(Setting.KEEPALIVE_MIN_TIME).toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(settings.get(Setting.PING_INTERVAL).toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(settings.get(Setting.PING_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTime(settings.get(Setting.KEEPALIVE_INTERVAL).toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(settings.get(Setting.KEEPALIVE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
                 .maxConnectionAge(settings.get(Setting.MAX_CONNECTION_AGE).toMillis(), TimeUnit.MILLISECONDS)
                 .maxConnectionAgeGrace(
                         settings.get(Setting.MAX_CONNECTION_AGE_GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .addServices(services.stream().map(DeferredParsing::of).toList())
-                .fallbackHandlerRegistry(new UnknownMethods())
-                .decompressorRegistry(DeferredGunzip.REGISTRY);
-        tracers.forEach(factory -> builder.addStreamTracerFactory(MemoryGuard.around(factory)));
-        GrpcServers.intercept(builder, outermostFirst);
+                .fallbackHandlerRegistry(new UnknownMethodRegistry())
+                .decompressorRegistry(LazyGzipDecompressor.REGISTRY);
+        tracers.forEach(factory -> builder.addStreamTracerFactory(OutOfMemoryGuard.around(factory)));
+        GrpcServers.intercept(builder, interceptors);
         this.server = builder.build();
     }
 
-    /** @throws IllegalArgumentException if host and port cannot be listened on */
+    /**
+     * Starts listening.
+     *
+     * @throws IllegalArgumentException if the address cannot be bound
+     */
     public GrpcEndpoint start() {
         GrpcServers.start(server, settings.get(Setting.HOST), settings.get(Setting.PORT), "--host and --port");
         port = server.getPort();
@@ -117,46 +123,47 @@ public final class GrpcEndpoint implements AutoCloseable {
     }
 
     /**
-     * Prepares another certificate. New connections get it once the result is run, which cannot fail; open connections
-     * continue.
+     * Loads a replacement server certificate and returns an action that activates it for new connections. The action
+     * cannot fail and does not affect open connections.
      *
-     * @throws IllegalArgumentException if certificate or key cannot be used; the message names the file and what to do
+     * @throws IllegalArgumentException if the certificate or key cannot be used; the message names the file and a
+     *     remedy
      */
-    public Runnable prepare(Path certificate, Path privateKey) {
+    public Runnable prepareCertificate(Path certificate, Path privateKey) {
         ServerCertificate renewed = ServerCertificate.load(certificate, privateKey, clock.instant());
         SslContext context = ServerTls.context(renewed, trust, settings);
-        return () -> tls.renew(context, renewed.facts());
+        return () -> tls.replace(context, renewed.chainInfo());
     }
 
-    /** Returns the certificates that new connections are shown, the gateway's own first. */
-    public List<CertificateFacts> certificates() {
+    /** Returns the certificate chain that is presented to new connections, leaf first. */
+    public List<CertificateInfo> certificates() {
         return tls.certificates();
     }
 
-    /** Returns when the certificate in use expires. */
-    public Instant certificateEnd() {
-        return tls.certificates().get(0).until();
+    /** Returns the expiry time of the active server certificate. */
+    public Instant certificateExpiry() {
+        return tls.certificates().get(0).notAfter();
     }
 
-    /** Returns the port it listens on; before the start, the configured one (0: any). */
+    /** Returns the bound port. Before {@link #start}, returns the configured port, where 0 means any free port. */
     public int port() {
         return port;
     }
 
-    /** Accepts no more connections, and tells clients to make their next calls elsewhere (GOAWAY, RFC 9113 §6.8). */
+    /** Stops accepting connections and sends GOAWAY (RFC 9113 §6.8), so that clients send new calls elsewhere. */
     public void stopAccepting() {
         server.shutdown();
     }
 
     /**
-     * Accepts no more calls, lets the open ones continue for the drain time, then cancels them. Returns when all have
-     * ended. If interrupted, cancels them at once.
+     * Stops accepting calls, waits up to the drain timeout for open calls to complete, and then cancels the rest.
+     * Blocks until the server has terminated. If the thread is interrupted, open calls are canceled immediately.
      */
     @Override
     public void close() {
         server.shutdown();
         try {
-            if (!server.awaitTermination(drain.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!server.awaitTermination(drainTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 server.shutdownNow().awaitTermination();
             }
         } catch (InterruptedException e) {

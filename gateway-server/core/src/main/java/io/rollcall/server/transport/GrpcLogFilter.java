@@ -6,12 +6,13 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
- * Silences gRPC's logging of malformed client frames: a stack trace for a few bytes, by which any member could fill the
- * log. The client gets the error and its call is counted; it is not a defect of the gateway.
+ * Suppresses the stack traces that gRPC logs when a client sends a malformed frame. A few bytes are enough to trigger
+ * such a stack trace, so any node could flood the log. Malformed frames do not indicate a bug in the gateway. The
+ * client still receives the error, and the call is still counted in the metrics.
  */
 final class GrpcLogFilter {
-    // Strong references: an unreferenced logger is garbage-collected, and its level with it.
-    private static final List<Logger> NOISY = Stream.of(
+    // Hold strong references, because an unreferenced logger is garbage-collected and loses its level.
+    private static final List<Logger> NOISY_LOGGERS = Stream.of(
                     "io.grpc.netty.NettyServerHandler",
                     "io.grpc.netty.NettyServerStream",
                     "io.grpc.netty.NettyServerTransport")
@@ -20,8 +21,8 @@ final class GrpcLogFilter {
 
     private GrpcLogFilter() {}
 
-    /** Applies to the whole process. Idempotent. */
+    /** Sets the log levels for the whole process. This method is idempotent. */
     static void install() {
-        NOISY.forEach(logger -> logger.setLevel(Level.SEVERE));
+        NOISY_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
     }
 }

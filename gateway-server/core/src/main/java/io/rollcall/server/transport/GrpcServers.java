@@ -7,23 +7,23 @@ import io.rollcall.net.HostPort;
 import java.io.IOException;
 import java.util.List;
 
-/** What the gateway's gRPC ports have in common. */
+/** Utilities shared by the gateway's gRPC servers. */
 final class GrpcServers {
     private GrpcServers() {}
 
-    /** Adds interceptors in the order in which a call passes them. */
+    /** Adds interceptors so that a call passes through them in list order. */
     static void intercept(NettyServerBuilder builder, List<ServerInterceptor> outermostFirst) {
-        // The builder runs the interceptor that was added last first.
+        // gRPC runs interceptors in the reverse of the order in which they were added.
         for (int i = outermostFirst.size() - 1; i >= 0; i--) {
             builder.intercept(outermostFirst.get(i));
         }
     }
 
     /**
-     * Begins to listen.
+     * Starts the server.
      *
-     * @param options with which to choose another address, for the message
-     * @throws IllegalArgumentException if host and port cannot be listened on
+     * @param options the command-line options that set the address, for use in the error message
+     * @throws IllegalArgumentException if the address cannot be bound
      */
     static void start(Server server, String host, int port, String options) {
         try {
@@ -32,7 +32,7 @@ final class GrpcServers {
             Throwable reason = e.getCause() == null ? e : e.getCause();
             throw new IllegalArgumentException(
                     "cannot listen on " + HostPort.text(host, port) + " (" + reason.getMessage()
-                            + "); choose another with " + options,
+                            + "); choose another address with " + options,
                     e);
         }
     }

@@ -2,7 +2,7 @@ package io.rollcall.server.transport;
 
 import io.rollcall.server.identity.HandshakeFailure;
 import io.rollcall.server.identity.HandshakeFailure.Reason;
-import io.rollcall.server.identity.ShownCertificate;
+import io.rollcall.server.identity.PresentedCertificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs failed handshakes with their reason: at most one line per reason and second, with the number of failures since
- * the last, so that clients cannot fill the disk. Any thread.
+ * Logs failed TLS handshakes. To keep clients from filling the disk, this class writes at most one line per second for
+ * each failure reason. That line includes the number of failures that were not logged since the previous line. This
+ * class is thread-safe.
  */
 final class HandshakeLog {
     private static final Logger log = LoggerFactory.getLogger(HandshakeLog.class);
@@ -23,49 +24,50 @@ final class HandshakeLog {
     private final Map<Reason, Window> windows = new ConcurrentHashMap<>();
 
     private static final class Window {
-        private boolean hasSpoken;
-        private long spokenAt;
-        private long more;
+        private boolean hasLogged;
+        private long lastLoggedNanos;
+        private long suppressed;
     }
 
     HandshakeLog(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
-    /** @param isNoise whether to log it only at level debug */
-    void note(HandshakeFailure failure, boolean isNoise) {
-        if (isNoise) {
-            log.debug("a handshake failed: {}", line(failure, 0));
+    /** @param debugOnly whether to log the failure at debug level only */
+    void record(HandshakeFailure failure, boolean debugOnly) {
+        if (debugOnly) {
+            log.debug("TLS handshake failed: {}", format(failure, 0));
             return;
         }
         Window window = windows.computeIfAbsent(failure.reason(), reason -> new Window());
-        long more;
+        long suppressed;
         synchronized (window) {
             long now = nanos.getAsLong();
-            if (window.hasSpoken && now - window.spokenAt < WINDOW_NANOS) {
-                window.more++;
+            if (window.hasLogged && now - window.lastLoggedNanos < WINDOW_NANOS) {
+                window.suppressed++;
                 return;
             }
-            window.hasSpoken = true;
-            window.spokenAt = now;
-            more = window.more;
-            window.more = 0;
+            window.hasLogged = true;
+            window.lastLoggedNanos = now;
+            suppressed = window.suppressed;
+            window.suppressed = 0;
         }
-        log.info("a handshake failed: {}", line(failure, more));
+        log.info("TLS handshake failed: {}", format(failure, suppressed));
     }
 
-    private static String line(HandshakeFailure failure, long more) {
+    private static String format(HandshakeFailure failure, long suppressed) {
         return failure.reason().label()
                 + " from " + failure.address()
                 + ": " + failure.detail()
-                + described(failure.certificate())
-                + (more == 0 ? "" : " (and " + more + " more of this reason before)");
+                + describe(failure.certificate())
+                + (suppressed == 0 ? "" : " (" + suppressed + " similar failures suppressed)");
     }
 
-    private static String described(@Nullable ShownCertificate shown) {
-        return shown == null
+    private static String describe(@Nullable PresentedCertificate certificate) {
+        return certificate == null
                 ? ""
-                : "; certificate of '" + shown.subject() + "' by '" + shown.issuer() + "', serial " + shown.serial()
-                        + (shown.claimed().isEmpty() ? "" : ", claims " + shown.claimed());
+                : "; certificate subject '" + certificate.subject() + "', issuer '" + certificate.issuer()
+                        + "', serial " + certificate.serial()
+                        + (certificate.claimedId().isEmpty() ? "" : ", claimed identity " + certificate.claimedId());
     }
 }

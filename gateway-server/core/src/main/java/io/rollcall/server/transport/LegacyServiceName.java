@@ -6,18 +6,22 @@ import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.access.MethodPermissions;
 
 /**
- * Also serves the gateway under its bare name, for older nodes that know no package: the same eight methods, handlers
- * and bytes. Newer methods exist only under the full name.
+ * Exposes the gateway service under its unqualified name, {@code GatewayService}. Legacy clients call this name because
+ * their proto file declares no package. The eight legacy methods are available under both the unqualified and the fully
+ * qualified name, with the same handlers and wire format. Newer methods are available only under the fully qualified
+ * name.
  */
 public final class LegacyServiceName {
     private LegacyServiceName() {}
 
     /**
-     * @param gateway the service under its full name
-     * @throws IllegalArgumentException if one of the eight methods is missing
+     * Returns a service definition that exposes the legacy methods under the service name without a package.
+     *
+     * @param gateway the definition of the gateway service, with its fully qualified name
+     * @throws IllegalArgumentException if {@code gateway} lacks one of the eight legacy methods
      */
     public static ServerServiceDefinition of(ServerServiceDefinition gateway) {
-        ServerServiceDefinition.Builder bare = ServerServiceDefinition.builder(MethodPermissions.BARE_SERVICE);
+        ServerServiceDefinition.Builder unqualified = ServerServiceDefinition.builder(MethodPermissions.BARE_SERVICE);
         String fullName = gateway.getServiceDescriptor().getName();
         for (String name : MethodPermissions.BARE_METHODS) {
             ServerMethodDefinition<?, ?> method =
@@ -25,9 +29,9 @@ public final class LegacyServiceName {
             if (method == null) {
                 throw new IllegalArgumentException(fullName + " has no method " + name);
             }
-            bare.addMethod(renamed(method, name));
+            unqualified.addMethod(renamed(method, name));
         }
-        return bare.build();
+        return unqualified.build();
     }
 
     private static <Q, R> ServerMethodDefinition<Q, R> renamed(ServerMethodDefinition<Q, R> method, String name) {

@@ -1,14 +1,18 @@
 package io.rollcall.server.transport;
 
-/** Turns off the diagnostics that netty runs by default, unless a system property asks for them. */
+/** Disables the diagnostics that Netty runs by default, unless a system property explicitly enables them. */
 public final class NettyDiagnostics {
     private NettyDiagnostics() {}
 
-    /** Call it before any class of netty is used: netty reads these properties once. */
-    public static void turnOff() {
-        // To register the events for flight recordings takes a fifteenth of a start.
+    /**
+     * Sets the system properties that disable the diagnostics. Must be called before any Netty class is used, because
+     * Netty reads these properties only once.
+     */
+    public static void disable() {
+        // Disable Netty's Flight Recorder events. Registering them takes about 7% of the gateway's startup time.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-        // The stack trace of every 128th buffer takes a sixteenth of a heartbeat's CPU.
+        // Disable leak detection. Capturing a stack trace for every 128th buffer takes about 6% of the CPU
+        // time needed to handle a heartbeat.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 }

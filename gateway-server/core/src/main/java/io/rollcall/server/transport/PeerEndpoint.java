@@ -11,58 +11,63 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The port where other gateways connect. Services run on netty's event loops, and must not block. Belongs to one owner.
+ * The gRPC server on the peer port, to which other gateways connect. Services run on Netty's event loops and must not
+ * block. This class is not thread-safe.
  */
 public final class PeerEndpoint implements AutoCloseable {
-    private static final Duration DRAIN = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private final String host;
     private final int port;
     private final Server server;
 
     /**
-     * Creates an endpoint that does not listen yet.
+     * Creates an endpoint that is not yet listening.
      *
-     * @param port 0: any free one
-     * @param connections notified of each connection after its handshake
-     * @param outermostFirst the interceptors of all services, in the order in which a call passes them
+     * @param port the port to listen on, or 0 for any free port
+     * @param connectionFilter the filter that is notified of each connection after its handshake
+     * @param interceptors the interceptors for all services, outermost first
      */
     public PeerEndpoint(
             String host,
             int port,
             PeerTls tls,
-            ServerTransportFilter connections,
-            List<ServerInterceptor> outermostFirst,
+            ServerTransportFilter connectionFilter,
+            List<ServerInterceptor> interceptors,
             List<ServerServiceDefinition> services) {
         this.host = host;
         this.port = port;
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .sslContext(tls.server())
+                .sslContext(tls.serverContext())
                 .directExecutor()
-                .addTransportFilter(connections)
-                .maxInboundMessageSize(PeerTls.LARGEST_MESSAGE)
+                .addTransportFilter(connectionFilter)
+                .maxInboundMessageSize(PeerTls.MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(DeferredParsing::of).toList());
-        GrpcServers.intercept(builder, outermostFirst);
+        GrpcServers.intercept(builder, interceptors);
         this.server = builder.build();
     }
 
-    /** @throws IllegalArgumentException if host and port cannot be listened on */
+    /**
+     * Starts listening.
+     *
+     * @throws IllegalArgumentException if the address cannot be bound
+     */
     public PeerEndpoint start() {
         GrpcServers.start(server, host, port, "--peer-port");
         return this;
     }
 
-    /** Returns the port it listens on. */
+    /** Returns the bound port. */
     public int port() {
         return server.getPort();
     }
 
-    /** Accepts no more calls, and lets the open ones continue for a moment. */
+    /** Stops accepting calls, and cancels the calls that are still open after a short drain timeout. */
     @Override
     public void close() {
         server.shutdown();
         try {
-            if (!server.awaitTermination(DRAIN.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!server.awaitTermination(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 server.shutdownNow();
             }
         } catch (InterruptedException e) {

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.identity.PeerTrust;
 import java.time.Clock;
@@ -23,32 +23,46 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Mutual TLS between gateways: this one's certificate for others, and the trust in theirs. Thread-safe. */
+/**
+ * Manages mutual TLS between gateways. This class presents this gateway's certificate to the other gateways (its peers)
+ * and validates their certificates. This class is thread-safe.
+ */
 public final class PeerTls {
     private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
 
-    /** Beyond gRPC's own 4 MiB: the reply to a registration lists all nodes. */
-    static final int LARGEST_MESSAGE = 1 << 30;
+    /**
+     * The maximum size of a message between gateways. It exceeds gRPC's default of 4 MiB because the reply to a
+     * forwarded node registration lists all nodes of the namespace.
+     */
+    static final int MAX_MESSAGE_BYTES = 1 << 30;
 
     private final GatewayConfig config;
     private final PeerTrust trust;
     private final Clock clock;
-    private final RenewableTls server;
-    private volatile ServerCertificate own;
+    private final ReloadableSslContext serverContext;
+    private volatile ServerCertificate certificate;
 
-    /** The connections to other gateways, each with the one that it has reached, once it has. */
+    /**
+     * Maps each outgoing channel to the authenticated gateway at its other end. The {@code AtomicReference} holds null
+     * until the channel's first handshake succeeds.
+     */
     private final Map<ManagedChannel, AtomicReference<PeerTrust.@Nullable Peer>> outgoing = new ConcurrentHashMap<>();
 
-    /** Why certificates were refused in the last handshake, by the address of their gateway. */
+    /**
+     * Maps a peer's address to the reason why this gateway refused the peer's certificate. The entry is removed when a
+     * later handshake accepts the certificate.
+     */
     private final Map<String, Reason> refusals = new ConcurrentHashMap<>();
 
-    /** @throws IllegalArgumentException if a file cannot be used; the message names it */
+    /** @throws IllegalArgumentException if a file cannot be used; the message names the file */
     public PeerTls(GatewayConfig config, PeerTrust trust, Clock clock) {
         this.config = config;
         this.trust = trust;
         this.clock = clock;
-        this.own = load();
-        this.server = new RenewableTls(ServerTls.context(own, trust.inAll(), config.settings()), own.facts());
+        this.certificate = load();
+        this.serverContext = new ReloadableSslContext(
+                ServerTls.context(certificate, trust.trustManagerForAnyPeer(), config.settings()),
+                certificate.chainInfo());
     }
 
     private ServerCertificate load() {
@@ -60,81 +74,91 @@ public final class PeerTls {
 
     /** Returns the SPIFFE ID of this gateway's certificate. */
     public String id() {
-        return trust.ownId(own.chain().get(0));
+        return trust.ownId(certificate.chain().get(0));
     }
 
     /**
-     * Reads all files anew. Open connections go on while their gateways may call.
+     * Reloads the certificate, key and trust material. A connection stays open as long as the peer gateway remains
+     * trusted.
      *
-     * @throws IllegalArgumentException if one cannot be used; the message names it, and what was in force stays
+     * @throws IllegalArgumentException if a file cannot be used. The message names the file, and the previous
+     *     configuration stays active.
      */
-    public void renew() {
+    public void reload() {
         ServerCertificate renewed = load();
-        String named = trust.ownId(renewed.chain().get(0));
-        if (!named.equals(id())) {
-            throw new IllegalArgumentException("peer-certificate: names " + named + " (expected: " + id()
-                    + ", by which the others know this gateway; another name needs a restart)");
+        String renewedId = trust.ownId(renewed.chain().get(0));
+        if (!renewedId.equals(id())) {
+            throw new IllegalArgumentException("peer-certificate: the new certificate has the SPIFFE ID " + renewedId
+                    + ", but the other gateways know this gateway as " + id()
+                    + "; changing the ID requires a restart");
         }
-        SslContext context = ServerTls.context(renewed, trust.inAll(), config.settings());
-        trust.renew(config); // what can fail comes before what takes effect
-        server.renew(context, renewed.facts());
-        own = renewed;
+        SslContext context = ServerTls.context(renewed, trust.trustManagerForAnyPeer(), config.settings());
+        trust.reload(config); // No later step can fail, so the reload is all or nothing.
+        serverContext.replace(context, renewed.chainInfo());
+        certificate = renewed;
     }
 
-    SslContext server() {
-        return server;
+    SslContext serverContext() {
+        return serverContext;
     }
 
     /**
-     * Returns a connection to another gateway; it is opened with the first call.
+     * Returns a channel to another gateway. The channel connects on the first call.
      *
-     * @param id the SPIFFE ID that its certificate must have
+     * @param id the SPIFFE ID that the peer's certificate must have
      */
     public ManagedChannel connect(HostPort address, String id) {
-        AtomicReference<PeerTrust.@Nullable Peer> reached = new AtomicReference<>();
-        X509ExtendedTrustManager inPeer = trust.in(
+        AtomicReference<PeerTrust.@Nullable Peer> authenticatedPeer = new AtomicReference<>();
+        X509ExtendedTrustManager trustManager = trust.trustManagerFor(
                 id,
                 accepted -> {
-                    reached.set(accepted);
+                    authenticatedPeer.set(accepted);
                     refusals.remove(address.toString());
                 },
                 reason -> refusals.put(address.toString(), reason));
         ManagedChannel channel = NettyChannelBuilder.forAddress(address.host(), address.port())
-                .sslContext(client(inPeer))
-                .maxInboundMessageSize(LARGEST_MESSAGE)
+                .sslContext(clientContext(trustManager))
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .directExecutor()
                 .build();
-        outgoing.put(channel, reached);
+        outgoing.put(channel, authenticatedPeer);
         return channel;
     }
 
-    /** Returns whether the gateway at this {@code host:port} has last shown a certificate that is on a revocation list. */
-    public boolean isWithdrawn(String address) {
-        return refusals.get(address) == Reason.CERTIFICATE_WITHDRAWN;
+    /**
+     * Returns whether the gateway at this {@code host:port} presented a revoked certificate in the most recent
+     * handshake.
+     */
+    public boolean isRevoked(String address) {
+        return refusals.get(address) == Reason.CERTIFICATE_REVOKED;
     }
 
-    /** Closes the connections to gateways whose certificates were withdrawn or have expired since (I2). Call it every second. */
+    /**
+     * Closes the channels to gateways whose certificates have been revoked or have expired since the handshake (I2).
+     * Should be called every second.
+     */
     public void sweep() {
         outgoing.keySet().removeIf(ManagedChannel::isTerminated);
-        outgoing.forEach((channel, reached) -> {
+        outgoing.forEach((channel, authenticatedPeer) -> {
             try {
-                Optional.ofNullable(reached.get()).ifPresent(PeerTrust.Peer::require);
+                Optional.ofNullable(authenticatedPeer.get()).ifPresent(PeerTrust.Peer::requireValid);
             } catch (RefusedException e) {
-                log.warn("the gateway at {} is asked no more: {}", channel.authority(), e.getMessage());
+                log.warn("closing the connection to the gateway at {}: {}", channel.authority(), e.getMessage());
                 channel.shutdownNow();
             }
         });
     }
 
-    private SslContext client(X509ExtendedTrustManager inPeer) {
+    private SslContext clientContext(X509ExtendedTrustManager trustManager) {
         try {
             return GrpcSslContexts.configure(
-                            SslContextBuilder.forClient().keyManager(own.key(), own.chain()), SslProvider.OPENSSL)
+                            SslContextBuilder.forClient().keyManager(certificate.key(), certificate.chain()),
+                            SslProvider.OPENSSL)
                     .keyStoreType(ServerTls.KEY_STORE_TYPE)
-                    .trustManager(inPeer)
+                    .trustManager(trustManager)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("a certificate that servers take is refused for clients", e);
+            throw new IllegalStateException("cannot set up TLS for outgoing connections to other gateways", e);
         }
     }
 }

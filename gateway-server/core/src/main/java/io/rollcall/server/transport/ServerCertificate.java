@@ -1,7 +1,7 @@
 package io.rollcall.server.transport;
 
-import io.rollcall.pem.OwnChain;
-import io.rollcall.server.identity.CertificateFacts;
+import io.rollcall.pem.CertificateChain;
+import io.rollcall.server.identity.CertificateInfo;
 import io.rollcall.server.identity.CertificateStrength;
 import io.rollcall.server.identity.PemFile;
 import java.nio.file.Path;
@@ -16,100 +16,114 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server's certificate chain, leaf first, each issued by the next, and its private key. */
+/** A server's private key and certificate chain. The leaf comes first, and each certificate is issued by the next. */
 record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
     private static final String CERTIFICATE = "server certificate";
     private static final String KEY = "server key";
-    private static final Set<String> KINDS = Set.of("RSA", "EC");
-    private static final int DIGITAL_SIGNATURE = 0; // bit of KeyUsage, RFC 5280 §4.2.1.3
+    private static final Set<String> KEY_ALGORITHMS = Set.of("RSA", "EC");
+    private static final int DIGITAL_SIGNATURE = 0; // Bit index in KeyUsage, RFC 5280 §4.2.1.3
 
-    /** serverAuth and anyExtendedKeyUsage, RFC 5280 §4.2.1.12. */
+    /** The OIDs of serverAuth and anyExtendedKeyUsage (RFC 5280 §4.2.1.12). */
     private static final Set<String> SERVER_PURPOSES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
     ServerCertificate {
         chain = List.copyOf(chain);
     }
 
-    /** @throws IllegalArgumentException if clients would not accept it now; the message names the file */
+    /**
+     * Loads and validates a certificate chain and its key from PEM files.
+     *
+     * @throws IllegalArgumentException if clients would not accept the certificate at {@code now}; the message names
+     *     the file
+     */
     static ServerCertificate load(Path certificate, Path privateKey, Instant now) {
-        List<X509Certificate> found = PemFile.certificates(CERTIFICATE, certificate);
+        List<X509Certificate> certificates = PemFile.certificates(CERTIFICATE, certificate);
         PrivateKey key = PemFile.privateKey(KEY, privateKey);
-        if (!KINDS.contains(key.getAlgorithm())) {
-            throw new IllegalArgumentException(KEY + ": " + privateKey + " holds a key of the kind "
-                    + key.getAlgorithm() + ", which TLS cannot use here (expected: RSA or EC)");
+        if (!KEY_ALGORITHMS.contains(key.getAlgorithm())) {
+            throw new IllegalArgumentException(KEY + ": " + privateKey + " contains a key of type " + key.getAlgorithm()
+                    + ", which is not supported (expected: RSA or EC)");
         }
-        OwnChain own = OwnChain.of(found, key)
+        CertificateChain resolved = CertificateChain.of(certificates, key)
                 .orElseThrow(() ->
                         new IllegalArgumentException(KEY + ": " + privateKey + " does not belong to the certificate "
-                                + certificate + "; give the key that the certificate was made for"));
-        List<X509Certificate> chain = own.path();
-        requireInTime(chain.get(0), certificate, now);
-        requireForServers(chain.get(0), certificate);
-        chain.forEach(one -> requireStrong(one, certificate));
-        for (X509Certificate stranger : own.leftAside()) {
-            if (!chain.contains(stranger)) {
+                                + certificate + "; use the key for which the certificate was issued"));
+        List<X509Certificate> chain = resolved.path();
+        requireValidAt(chain.get(0), certificate, now);
+        requireServerUsage(chain.get(0), certificate);
+        chain.forEach(cert -> requireStrong(cert, certificate));
+        for (X509Certificate unrelated : resolved.skipped()) {
+            if (!chain.contains(unrelated)) {
                 log.warn(
-                        "{}: {}: '{}' issued nothing in the chain of '{}' and is not sent; take it out, or put what"
-                                + " leads to the CA there",
+                        "{}: {} contains the certificate '{}', which is not part of the chain of '{}' and will not be"
+                                + " sent to clients; remove the unused certificate, or add the missing intermediate certificates",
                         CERTIFICATE,
                         certificate,
-                        stranger.getSubjectX500Principal(),
+                        unrelated.getSubjectX500Principal(),
                         chain.get(0).getSubjectX500Principal());
             }
         }
         return new ServerCertificate(chain, key);
     }
 
-    private static void requireInTime(X509Certificate leaf, Path certificate, Instant now) {
-        Instant end = leaf.getNotAfter().toInstant();
-        if (end.isBefore(now)) {
-            throw new IllegalArgumentException(CERTIFICATE + ": " + certificate + " expired on " + end + "; renew it");
-        }
-        Instant begin = leaf.getNotBefore().toInstant();
-        if (begin.isAfter(now)) {
+    private static void requireValidAt(X509Certificate leaf, Path certificate, Instant now) {
+        Instant notAfter = leaf.getNotAfter().toInstant();
+        if (notAfter.isBefore(now)) {
             throw new IllegalArgumentException(
-                    CERTIFICATE + ": " + certificate + " is valid from " + begin + " only; check the clock");
+                    CERTIFICATE + ": " + certificate + " expired on " + notAfter + "; renew it");
+        }
+        Instant notBefore = leaf.getNotBefore().toInstant();
+        if (notBefore.isAfter(now)) {
+            throw new IllegalArgumentException(
+                    CERTIFICATE + ": " + certificate + " is not valid until " + notBefore + "; check the system clock");
         }
     }
 
-    /** Checks the key usage: TLS signs with this key (RFC 8446 §4.4.2.2), and clients check the purpose. */
-    private static void requireForServers(X509Certificate leaf, Path certificate) {
+    /**
+     * Checks that the certificate is usable by a TLS server. The keyUsage extension, if present, must allow digital
+     * signatures, because the server signs the handshake (RFC 8446 §4.4.2.2). The extendedKeyUsage extension, if
+     * present, must allow server authentication, because clients require that usage.
+     */
+    private static void requireServerUsage(X509Certificate leaf, Path certificate) {
         boolean @Nullable [] usage = leaf.getKeyUsage();
         if (usage != null && !usage[DIGITAL_SIGNATURE]) {
-            throw unfit(certificate, "has keyUsage without digitalSignature (expected: with it, or no keyUsage)", null);
+            throw unsuitable(
+                    certificate,
+                    "has a keyUsage extension that lacks digitalSignature, which a TLS server needs",
+                    null);
         }
         List<String> purposes;
         try {
             purposes = leaf.getExtendedKeyUsage();
         } catch (CertificateParsingException e) {
-            throw unfit(certificate, "has an extendedKeyUsage that cannot be read", e);
+            throw unsuitable(certificate, "has an extendedKeyUsage extension that cannot be parsed", e);
         }
         if (purposes != null && purposes.stream().noneMatch(SERVER_PURPOSES::contains)) {
-            throw unfit(
+            throw unsuitable(
                     certificate,
-                    "has extendedKeyUsage without serverAuth (expected: with it, or no extendedKeyUsage)",
+                    "has an extendedKeyUsage extension that lacks serverAuth, which clients require",
                     null);
         }
     }
 
-    private static IllegalArgumentException unfit(Path certificate, String how, @Nullable Exception cause) {
+    private static IllegalArgumentException unsuitable(Path certificate, String problem, @Nullable Exception cause) {
         return new IllegalArgumentException(
-                CERTIFICATE + ": " + certificate + " " + how + "; get one for a TLS server", cause);
+                CERTIFICATE + ": " + certificate + " " + problem + "; use a TLS server certificate", cause);
     }
 
-    private static void requireStrong(X509Certificate one, Path certificate) {
-        boolean isSelfSigned = one.getSubjectX500Principal().equals(one.getIssuerX500Principal());
-        Optional<String> weakness = CertificateStrength.weakness(one.getPublicKey())
-                .or(() -> isSelfSigned ? Optional.empty() : CertificateStrength.weakSignature(one));
+    private static void requireStrong(X509Certificate cert, Path certificate) {
+        boolean isSelfSigned = cert.getSubjectX500Principal().equals(cert.getIssuerX500Principal());
+        Optional<String> weakness = CertificateStrength.weakness(cert.getPublicKey())
+                .or(() -> isSelfSigned ? Optional.empty() : CertificateStrength.weakSignature(cert));
         if (weakness.isPresent()) {
-            throw new IllegalArgumentException(CERTIFICATE + ": " + certificate + ": '" + one.getSubjectX500Principal()
-                    + "' " + weakness.get() + "; get a stronger one");
+            throw new IllegalArgumentException(
+                    CERTIFICATE + ": in " + certificate + ", the certificate '" + cert.getSubjectX500Principal() + "' "
+                            + weakness.get() + "; replace it with a stronger certificate");
         }
     }
 
-    /** Returns what is known of the chain, in its order. */
-    List<CertificateFacts> facts() {
-        return chain.stream().map(CertificateFacts::of).toList();
+    /** Returns a summary of each certificate, in chain order. */
+    List<CertificateInfo> chainInfo() {
+        return chain.stream().map(CertificateInfo::of).toList();
     }
 }

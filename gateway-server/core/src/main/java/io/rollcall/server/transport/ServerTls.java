@@ -15,11 +15,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The endpoint's TLS settings: 1.3, and 1.2 with forward secrecy and authenticated encryption only (RFC 9325 §4.2);
- * client certificates are required; no resumption (see {@link TlsDefaults}).
+ * Builds the TLS context of the gRPC servers. The context allows TLS 1.3. It also allows TLS 1.2, but only with cipher
+ * suites that provide forward secrecy and authenticated encryption (RFC 9325 §4.2). Client certificates are required,
+ * and session resumption is disabled (see {@link TlsDefaults}).
  */
 final class ServerTls {
-    private static final List<String> NEWEST_FIRST = List.of("1.3", "1.2");
+    private static final List<String> VERSIONS_NEWEST_FIRST = List.of("1.3", "1.2");
     private static final List<String> CIPHERS = List.of(
             "TLS_AES_128_GCM_SHA256",
             "TLS_AES_256_GCM_SHA384",
@@ -31,16 +32,24 @@ final class ServerTls {
             "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
-    /** Holds the key in memory between here and the TLS library. PKCS12 would stretch a password for it, 10,000 rounds. */
+    /**
+     * The type of the in-memory key store that passes the private key to the TLS library. JKS is used instead of the
+     * default, PKCS12, which would run 10,000 rounds of key derivation to protect a key store that is never saved.
+     */
     static final String KEY_STORE_TYPE = "JKS";
 
     private ServerTls() {}
 
-    /** @throws IllegalStateException if the native TLS library is missing: the JDK's would be used silently */
+    /**
+     * Builds a server TLS context that presents the given certificate.
+     *
+     * @throws IllegalStateException if the native TLS library is unavailable. The gateway deliberately does not fall
+     *     back to the JDK's TLS implementation.
+     */
     static SslContext context(ServerCertificate certificate, X509ExtendedTrustManager trust, Settings settings) {
         if (!OpenSsl.isAvailable()) {
             throw new IllegalStateException(
-                    "the native TLS library (netty-tcnative) does not run on this system",
+                    "the native TLS library (netty-tcnative) is not available on this system",
                     OpenSsl.unavailabilityCause());
         }
         try {
@@ -50,18 +59,18 @@ final class ServerTls {
                     .protocols(versions(settings.get(Setting.TLS_MIN_VERSION)))
                     .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .clientAuth(ClientAuth.REQUIRE)
-                    .trustManager(new AlertingTrust(trust))
+                    .trustManager(new AlertingTrustManager(trust))
                     .option(
                             OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
                             settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE))
                     .build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("server certificate: TLS refuses it: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the TLS library rejected the server certificate: " + e.getMessage(), e);
         }
     }
 
-    private static List<String> versions(String least) {
-        return NEWEST_FIRST.subList(0, NEWEST_FIRST.indexOf(least) + 1).stream()
+    private static List<String> versions(String minVersion) {
+        return VERSIONS_NEWEST_FIRST.subList(0, VERSIONS_NEWEST_FIRST.indexOf(minVersion) + 1).stream()
                 .map(version -> "TLSv" + version)
                 .toList();
     }

@@ -1,15 +1,20 @@
 package io.rollcall.server.transport;
 
 /**
- * Disables TLS session resumption for the whole process. A resumed session sends no certificate and passes no trust
- * manager, so a client with a withdrawn certificate could return through it. Process-wide, the JDK's own TLS included,
- * so that no context is missed. If applied too late, the {@link io.rollcall.server.identity.grpc.IdentityInterceptor}
- * still refuses calls on connections without a certificate.
+ * Disables TLS session resumption. A client that resumes a session presents no certificate and bypasses the trust
+ * manager, so a client with a revoked certificate could reconnect that way.
+ *
+ * <p>Resumption is disabled through system properties, which cover every TLS context in the process, including those of
+ * the JDK's TLS implementation. In case the properties are set too late to take effect,
+ * {@link io.rollcall.server.identity.grpc.IdentityInterceptor} also refuses calls on connections without a certificate.
  */
 public final class TlsDefaults {
     private TlsDefaults() {}
 
-    /** Call before any TLS class is loaded: netty and the JDK read these properties once. Idempotent. */
+    /**
+     * Sets the system properties that disable session resumption. Must be called before any TLS class is loaded,
+     * because Netty and the JDK read these properties only once. This method is idempotent.
+     */
     public static void apply() {
         System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
         System.setProperty("io.netty.handler.ssl.openssl.sessionCacheServer", "false");

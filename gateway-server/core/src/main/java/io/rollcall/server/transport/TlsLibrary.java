@@ -5,22 +5,25 @@ import io.rollcall.server.config.NativeLibrary;
 import java.io.IOException;
 import java.util.List;
 
-/** Loads BoringSSL, the native TLS library of the nodes' port. Without it the JDK's TLS would be used silently. */
+/**
+ * Loads BoringSSL, the native TLS library that the gateway's gRPC servers use, and reports an error if it cannot be
+ * loaded. Without this explicit check, Netty would silently fall back to the JDK's TLS implementation.
+ */
 public final class TlsLibrary {
     static {
         TlsDefaults.apply();
     }
 
     private static final NativeLibrary LIBRARY = new NativeLibrary(
-            "netty-tcnative (TLS; it needs glibc)",
+            "netty-tcnative (TLS; requires glibc)",
             List.of("io.netty.native.workdir", "io.netty.tmpdir", "io.netty.handler.ssl.noOpenSsl"));
 
     private TlsLibrary() {}
 
     /**
-     * Loads the library unless already loaded.
+     * Loads the native TLS library, unless it is already loaded.
      *
-     * @throws IOException if it cannot be loaded; the message says why and what to do
+     * @throws IOException if the library cannot be loaded; the message gives the cause and a remedy
      */
     public static void require() throws IOException {
         if (!OpenSsl.isAvailable()) {

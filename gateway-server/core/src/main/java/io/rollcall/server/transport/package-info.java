@@ -1,4 +1,4 @@
-/** The gRPC endpoint: its socket, its TLS, and its limits. */
+/** The gateway's gRPC servers: sockets, TLS and connection limits. */
 @NullMarked
 package io.rollcall.server.transport;
 

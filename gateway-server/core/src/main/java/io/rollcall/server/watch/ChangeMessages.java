@@ -13,16 +13,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes changes as entries of {@link WatchChanges}. The encodings of the latest {@value #KEPT} changes are kept for
- * {@link RegistryMessages#KEPT_NANOS}, so that a change is encoded once, however many watchers its namespace has.
- * Thread-safe.
+ * Encodes registry changes as entries of the protobuf message {@link WatchChanges}. Recent encodings are cached, so
+ * that a change is encoded only once, regardless of the number of watchers. The cache holds up to {@value #CACHE_SIZE}
+ * encodings, which expire after {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
  */
 final class ChangeMessages {
-    private static final int KEPT = 1 << 10;
+    private static final int CACHE_SIZE = 1 << 10;
 
     private final RegistryMessages messages;
     private final LongSupplier nanos;
-    private final AtomicReferenceArray<@Nullable Encoded> kept = new AtomicReferenceArray<>(KEPT);
+    private final AtomicReferenceArray<@Nullable Encoded> cache = new AtomicReferenceArray<>(CACHE_SIZE);
 
     /** @param nanos the monotonic clock */
     ChangeMessages(RegistryMessages messages, LongSupplier nanos) {
@@ -32,27 +32,32 @@ final class ChangeMessages {
 
     private static final class Encoded {
         final LogEntry entry;
-        final long madeAtNanos;
+        final long createdAtNanos;
         final byte[] bytes;
 
-        Encoded(LogEntry entry, long madeAtNanos, byte[] bytes) {
+        Encoded(LogEntry entry, long createdAtNanos, byte[] bytes) {
             this.entry = entry;
-            this.madeAtNanos = madeAtNanos;
+            this.createdAtNanos = createdAtNanos;
             this.bytes = bytes;
         }
     }
 
-    /** Returns the change as an entry of {@link WatchChanges}, its tag and length included; must not be changed. */
-    @SuppressWarnings("ReferenceEquality") // another entry of that slot is another object
+    /**
+     * Returns the change encoded as an entry of {@link WatchChanges}, including the protobuf field tag and length
+     * prefix. Callers must not modify the array.
+     */
+    @SuppressWarnings("ReferenceEquality") // cache entries are matched by identity
     byte[] encoded(NamespaceName namespace, LogEntry entry) {
-        int slot = (namespace.hashCode() + Long.hashCode(entry.revision())) & (KEPT - 1);
-        Encoded known = kept.get(slot);
+        int slot = (namespace.hashCode() + Long.hashCode(entry.revision())) & (CACHE_SIZE - 1);
+        Encoded cached = cache.get(slot);
         long now = nanos.getAsLong();
-        if (known == null || known.entry != entry || now - known.madeAtNanos >= RegistryMessages.KEPT_NANOS) {
-            known = new Encoded(entry, now, encode(messages.change(namespace, entry.change())));
-            kept.set(slot, known);
+        if (cached == null
+                || cached.entry != entry
+                || now - cached.createdAtNanos >= RegistryMessages.CACHE_TTL_NANOS) {
+            cached = new Encoded(entry, now, encode(messages.change(namespace, entry.change())));
+            cache.set(slot, cached);
         }
-        return known.bytes;
+        return cached.bytes;
     }
 
     private static byte[] encode(WatchChange change) {
@@ -62,7 +67,7 @@ final class ChangeMessages {
             out.writeMessage(WatchChanges.CHANGES_FIELD_NUMBER, change);
             out.checkNoSpaceLeft();
         } catch (IOException e) {
-            throw new UncheckedIOException("an array has no room", e);
+            throw new UncheckedIOException("failed to encode a change into a byte array", e);
         }
         return bytes;
     }

@@ -1,13 +1,13 @@
 package io.rollcall.server.watch;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.registry.Tenure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,44 +17,44 @@ import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Sends the changes of each namespace to its watchers. Listens to the registry. Thread-safe.
+ * A registry listener that sends the changes of each namespace to its watchers. Thread-safe.
  *
- * <p>The registry's writer appends to a {@link History} and continues; the pool's threads send, each stream from one
- * thread at a time, and only when its watcher is ready.
+ * <p>The registry's writer thread only appends changes to a {@link History} buffer and never waits for watchers.
+ * Messages are sent on a thread pool, by one thread at a time per stream, and only when the stream is ready.
  */
 public final class Feed implements RegistryListener, AutoCloseable {
-    private static final Duration IDLE = Duration.ofSeconds(15);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
     private final Map<NamespaceName, History> histories = new ConcurrentHashMap<>();
-    private final int held;
-    private final long heldBytes;
-    private final ToIntFunction<NamespaceName> mostWatchers;
+    private final int maxEntries;
+    private final long maxBytes;
+    private final ToIntFunction<NamespaceName> maxWatchers;
     private final long idleNanos;
     private final Executor pool;
     private final LongSupplier nanos;
 
     /**
-     * Holds the latest {@link RegistryStore#HELD_ENTRIES} changes of a namespace, up to {@link
-     * RegistryStore#HELD_BYTES}, for watchers, which receive a message about every 15 s or more often.
+     * Creates a feed that retains the latest {@link RegistryStore#RETAINED_ENTRIES} changes of each namespace, up to
+     * {@link RegistryStore#RETAINED_BYTES} bytes. Idle watchers receive a progress notification about every 15 s.
      *
-     * @param mostWatchers the limit for a namespace
-     * @param pool sends; must take tasks until the registry is closed
+     * @param maxWatchers returns the maximum number of watchers for a namespace
+     * @param pool the executor that sends messages; it must accept tasks until the registry is closed
      * @param nanos the monotonic clock
      */
-    public Feed(ToIntFunction<NamespaceName> mostWatchers, Executor pool, LongSupplier nanos) {
-        this(RegistryStore.HELD_ENTRIES, RegistryStore.HELD_BYTES, mostWatchers, IDLE, pool, nanos);
+    public Feed(ToIntFunction<NamespaceName> maxWatchers, Executor pool, LongSupplier nanos) {
+        this(RegistryStore.RETAINED_ENTRIES, RegistryStore.RETAINED_BYTES, maxWatchers, PROGRESS_INTERVAL, pool, nanos);
     }
 
     Feed(
-            int held,
-            long heldBytes,
-            ToIntFunction<NamespaceName> mostWatchers,
+            int maxEntries,
+            long maxBytes,
+            ToIntFunction<NamespaceName> maxWatchers,
             Duration idle,
             Executor pool,
             LongSupplier nanos) {
-        this.held = held;
-        this.heldBytes = heldBytes;
-        this.mostWatchers = mostWatchers;
+        this.maxEntries = maxEntries;
+        this.maxBytes = maxBytes;
+        this.maxWatchers = maxWatchers;
         this.idleNanos = idle.toNanos();
         this.pool = pool;
         this.nanos = nanos;
@@ -64,69 +64,74 @@ public final class Feed implements RegistryListener, AutoCloseable {
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> entries) {
         histories.put(
                 namespace,
-                new History(state, entries, held, heldBytes, () -> mostWatchers.applyAsInt(namespace), pool));
+                new History(state, entries, maxEntries, maxBytes, () -> maxWatchers.applyAsInt(namespace), pool));
     }
 
-    /** Takes the state that names the branch of the changes to come. */
+    /**
+     * Passes the namespace's current state to its {@link History} when this gateway becomes the namespace's owner. A
+     * new owner starts a new branch of revisions (like a PostgreSQL timeline). Watchers must receive the id of this
+     * branch even if no change has been made on the branch yet.
+     */
     @Override
-    public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
         committed(namespace, state, List.of());
     }
 
-    /** Ends its watchers' streams, unless the withdrawal of their credentials already has. */
+    /** Closes the remaining watch streams of a namespace that is no longer served, and discards its history. */
     @Override
     public void end(NamespaceName namespace) {
         History history = histories.remove(namespace);
         if (history != null) {
-            history.close(Refusal.CREDENTIAL_WITHDRAWN.because("this namespace is no longer served"));
+            history.close(Refusal.CREDENTIAL_REVOKED.because("this namespace is no longer served"));
         }
     }
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         History history = histories.get(namespace);
-        if (history != null) { // null: it has just ended
+        if (history != null) { // null if the namespace has just been removed
             history.append(after, entries);
         }
     }
 
-    /** Sends progress to watchers that have received nothing for a while. Call it every few seconds. */
-    public void markProgress() {
+    /** Sends a progress notification to idle watchers. Should be called every few seconds. */
+    public void notifyProgress() {
         long now = nanos.getAsLong();
         histories.values().forEach(history -> history.watchers()
-                .forEach(watcher -> watcher.markProgress(now, idleNanos)));
+                .forEach(watcher -> watcher.notifyProgress(now, idleNanos)));
     }
 
-    /** Ends all streams with the reason, and accepts no more. Does not wait. */
+    /** Closes all streams with {@link Refusal#SHUTTING_DOWN} and refuses new watchers. Does not block. */
     @Override
     public void close() {
-        RefusedException down = Refusal.SHUTTING_DOWN.because("the gateway is shutting down; resume elsewhere");
-        histories.values().forEach(history -> history.close(down));
+        RefusedException shuttingDown =
+                Refusal.SHUTTING_DOWN.because("the gateway is shutting down; resume the watch at another gateway");
+        histories.values().forEach(history -> history.close(shuttingDown));
     }
 
-    /** Returns the threads that send. */
+    /** Returns the executor that sends messages. */
     Executor pool() {
         return pool;
     }
 
-    /** Adds a watcher and sends it what it lacks. */
+    /** Adds a watcher. Nothing is sent until the caller invokes {@link Watcher#wake} on the returned subscription. */
     Subscription subscribe(NamespaceName namespace, ResumePoint from, WatchSink sink) {
         Subscription subscription = new Subscription(of(namespace), from, sink, nanos);
-        subscription.begin();
+        subscription.start();
         return subscription;
     }
 
-    /** Returns how many watchers a namespace has. */
+    /** Returns the number of watchers of a namespace. */
     public int watchers(NamespaceName namespace) {
         History history = histories.get(namespace);
         return history == null ? 0 : history.watchers().size();
     }
 
-    /** @throws io.rollcall.server.failure.RefusedException if the namespace is not served */
+    /** @throws io.rollcall.server.error.RefusedException if this gateway does not serve the namespace */
     History of(NamespaceName namespace) {
         History history = histories.get(namespace);
         if (history == null) {
-            throw Refusal.NOT_PERMITTED.because("namespace: not served by this gateway");
+            throw Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
         }
         return history;
     }

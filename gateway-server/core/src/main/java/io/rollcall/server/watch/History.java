@@ -1,7 +1,7 @@
 package io.rollcall.server.watch;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.watchdog.OutOfMemory;
@@ -20,59 +20,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest changes of one namespace, from which a watcher that was away gets what it missed. All watchers share it;
- * each has only a cursor into it.
+ * A ring buffer of a namespace's latest changes, from which watchers catch up. All watchers share the buffer, and each
+ * keeps only a cursor: the last revision that it has received. For example, a buffer with a capacity of 4 holds
+ * revisions 6 to 9, and has dropped (compacted) the earlier ones:
  *
  * <pre>
- *   room for 4, at revision 9:   ring  [ 8 | 9 | 6 | 7 ]   forgotten up to 5
- *
- *   cursor 9   nothing new
- *   cursor 6   7, 8, 9
- *   cursor 4   5 is not held any more: resync
+ *   a watcher at revision 9   is up to date
+ *   a watcher at revision 6   receives revisions 7, 8 and 9
+ *   a watcher at revision 4   must resync (start again from a snapshot), because revision 5 was dropped
  * </pre>
  *
- * Its number of changes and their total size are bounded: the oldest are dropped first.
+ * <p>Both the number of changes and their total size are bounded. The oldest changes are dropped first.
  *
- * <p>Threads: the registry's writer {@link #append appends}, which copies a batch and submits one task to the pool,
- * however many watchers there are; that task submits one for each {@value #GROUP} watchers. Any thread reads. State and
- * ring change together, so that no change can fall between a snapshot and the first change after it.
+ * <p>The registry's writer thread calls {@link #append}, which copies a batch of changes into the ring and submits a
+ * single task to the thread pool, regardless of the number of watchers. That task submits one sending task per
+ * {@value #GROUP_SIZE} watchers. Any thread may read the history. The namespace state and the ring are updated
+ * atomically, so a watcher cannot miss a change when switching from a snapshot to the later changes.
  */
 final class History {
     private static final Logger log = LoggerFactory.getLogger(History.class);
 
-    private static final int GROUP = 32;
+    private static final int GROUP_SIZE = 32;
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     private final Executor pool;
-    private final IntSupplier mostWatchers;
+    private final IntSupplier maxWatchers;
     private final @Nullable LogEntry[] ring;
-    private final long mostBytes;
+    private final long maxBytes;
     private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isWaking = new AtomicBoolean();
+    private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
 
-    private NamespaceState state; // guarded by this, like what follows
-    private long forgotten;
+    private NamespaceState state; // guarded by this, as are the following fields
+    private long compactedRevision;
     private long bytes;
-    private @Nullable RefusedException closed;
+    private @Nullable RefusedException closeReason;
 
     /**
-     * @param entries the known log entries up to the state
-     * @param held the most changes kept
-     * @param mostBytes the limit of their total size
+     * @param entries the most recent changes; the last one has the revision of {@code state}
+     * @param capacity the maximum number of retained changes
+     * @param maxBytes the maximum total size of the retained changes
      */
     History(
             NamespaceState state,
             List<LogEntry> entries,
-            int held,
-            long mostBytes,
-            IntSupplier mostWatchers,
+            int capacity,
+            long maxBytes,
+            IntSupplier maxWatchers,
             Executor pool) {
         this.state = state;
-        this.forgotten = state.revision() - entries.size();
-        this.ring = new LogEntry[held];
-        this.mostBytes = mostBytes;
-        entries.forEach(this::hold);
-        this.mostWatchers = mostWatchers;
+        this.compactedRevision = state.revision() - entries.size();
+        this.ring = new LogEntry[capacity];
+        this.maxBytes = maxBytes;
+        entries.forEach(this::retain);
+        this.maxWatchers = maxWatchers;
         this.pool = pool;
     }
 
@@ -81,62 +81,68 @@ final class History {
             long last = state.revision();
             for (LogEntry entry : entries) {
                 if (entry.revision() != ++last) {
-                    log.error("revision {} came where {} was due; all watchers resync", entry.revision(), last);
+                    log.error(
+                            "the watch history received revision {} but expected {}; all watchers must resync",
+                            entry.revision(),
+                            last);
                     break;
                 }
-                hold(entry);
+                retain(entry);
             }
             if (last != after.revision()) {
-                forgetTo(after.revision());
+                compactTo(after.revision());
             }
             state = after;
         }
-        wakeSoon();
+        scheduleWakeAll();
     }
 
-    /** Schedules sending for all watchers. Never waits. */
-    void wakeSoon() {
-        if (isWaking.compareAndSet(false, true)) {
+    /** Schedules a task that sends pending messages to all watchers. Never blocks. */
+    void scheduleWakeAll() {
+        if (isWakeScheduled.compareAndSet(false, true)) {
             pool.execute(this::wakeAll);
         }
     }
 
-    /** Returns the threads that send. */
+    /** Returns the executor that sends messages. */
     Executor pool() {
         return pool;
     }
 
-    private void hold(LogEntry entry) {
-        forgetTo(entry.revision() - ring.length);
+    private void retain(LogEntry entry) {
+        compactTo(entry.revision() - ring.length);
         ring[slot(entry.revision())] = entry;
-        bytes += entry.heldBytes();
-        while (bytes > mostBytes) {
-            forgetTo(forgotten + 1);
+        bytes += entry.estimatedBytes();
+        while (bytes > maxBytes) {
+            compactTo(compactedRevision + 1);
         }
     }
 
-    private void forgetTo(long revision) {
-        for (; forgotten < revision; forgotten++) {
-            int oldest = slot(forgotten + 1);
+    private void compactTo(long revision) {
+        for (; compactedRevision < revision; compactedRevision++) {
+            int oldest = slot(compactedRevision + 1);
             LogEntry entry = ring[oldest];
             if (entry != null) {
-                bytes -= entry.heldBytes();
+                bytes -= entry.estimatedBytes();
                 ring[oldest] = null;
             }
         }
     }
 
-    /** Runs the watchers in groups: a task for each would cost about as much as what it sends. */
+    /**
+     * Sends pending messages to all watchers, with one pool task per group of watchers. A separate task for each
+     * watcher would take about as long to schedule as to run.
+     */
     private void wakeAll() {
-        isWaking.set(false); // first: later appends request another round
-        List<Watcher> group = new ArrayList<>(GROUP);
+        isWakeScheduled.set(false); // reset before the loop, so that a concurrent append schedules this method again
+        List<Watcher> group = new ArrayList<>(GROUP_SIZE);
         for (Watcher watcher : watchers) {
             if (watcher.signal()) {
                 group.add(watcher);
             }
-            if (group.size() == GROUP) {
+            if (group.size() == GROUP_SIZE) {
                 run(group);
-                group = new ArrayList<>(GROUP);
+                group = new ArrayList<>(GROUP_SIZE);
             }
         }
         run(group);
@@ -152,13 +158,13 @@ final class History {
         try {
             watcher.run();
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            // Whatever it is: the other watchers of the group must be served.
-            log.error("a watcher could not be served", e);
+            OutOfMemory.exitIfOutOfMemory(e);
+            // Catch everything, so that the remaining watchers of the group still run.
+            log.error("failed to send to a watcher", e);
         }
     }
 
-    /** Returns the state at the end of the history: the next change follows its revision. */
+    /** Returns the namespace's state as of the latest change in the history. */
     synchronized NamespaceState state() {
         return state;
     }
@@ -166,34 +172,38 @@ final class History {
     /**
      * Returns the changes after {@code revision}, oldest first.
      *
-     * @return an empty list if nothing is newer; empty if the next change is no longer held
+     * @return a list of up to {@code limit} changes, which is empty if {@code revision} is the latest revision. The
+     *     Optional itself is empty if the requested changes are no longer retained.
      */
-    synchronized Optional<List<LogEntry>> after(long revision, int most) {
-        if (revision < forgotten) {
+    synchronized Optional<List<LogEntry>> after(long revision, int limit) {
+        if (revision < compactedRevision) {
             return Optional.empty();
         }
         List<LogEntry> entries = new ArrayList<>();
-        for (long next = revision + 1; next <= state.revision() && entries.size() < most; next++) {
+        for (long next = revision + 1; next <= state.revision() && entries.size() < limit; next++) {
             entries.add(Objects.requireNonNull(ring[slot(next)]));
         }
         return Optional.of(entries);
     }
 
-    /** Returns whether all changes after that revision are held. */
-    synchronized boolean holdsAfter(long revision) {
-        return revision >= forgotten;
+    /** Returns whether all changes after the given revision are still retained. */
+    synchronized boolean retainsChangesAfter(long revision) {
+        return revision >= compactedRevision;
     }
 
-    /** @throws io.rollcall.server.failure.RefusedException if there are too many, or it is closed */
+    /**
+     * @throws io.rollcall.server.error.RefusedException if the namespace has reached its limit of watchers, or the
+     *     history is closed
+     */
     synchronized void admit(Watcher watcher) {
-        if (closed != null) {
-            throw closed;
+        if (closeReason != null) {
+            throw closeReason;
         }
-        if (watchers.size() >= mostWatchers.getAsInt()) {
+        if (watchers.size() >= maxWatchers.getAsInt()) {
             throw Refusal.TOO_MANY_WATCHERS
-                    .because("watchers: " + watchers.size()
-                            + " of this namespace are there already (expected: fewer" + " than "
-                            + mostWatchers.getAsInt() + ")")
+                    .because("this namespace already has " + watchers.size()
+                            + " open watches (quota-watchers allows "
+                            + maxWatchers.getAsInt() + ")")
                     .retryAfter(RETRY_WHEN_FULL);
         }
         watchers.add(watcher);
@@ -207,12 +217,12 @@ final class History {
         return watchers;
     }
 
-    /** Ends all streams with this reason, and accepts no more. */
-    void close(RefusedException why) {
+    /** Closes all streams with the given refusal, and refuses new watchers. */
+    void close(RefusedException refusal) {
         synchronized (this) {
-            closed = why;
+            closeReason = refusal;
         }
-        watchers.forEach(watcher -> watcher.end(why));
+        watchers.forEach(watcher -> watcher.stop(refusal));
     }
 
     private int slot(long revision) {

@@ -4,30 +4,35 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Where a watcher resumes, or that it begins with a snapshot.
+ * The point at which a watch starts: either after a revision, or with a snapshot.
  *
- * @param after the revision up to which it has seen everything; empty: it needs a snapshot
- * @param resyncBecause why its state cannot be used; empty: it can, or it has none
+ * @param after the last revision that the watcher has seen, or empty if it needs a snapshot
+ * @param resyncReason the reason why the watcher must discard the state that it has cached, or empty if no resync is
+ *     needed
  */
-record ResumePoint(OptionalLong after, Optional<String> resyncBecause) {
+record ResumePoint(OptionalLong after, Optional<String> resyncReason) {
 
-    /** Returns the start of a watcher without state. */
+    /** Returns the starting point for a watcher that has no state. */
     static ResumePoint snapshot() {
         return new ResumePoint(OptionalLong.empty(), Optional.empty());
     }
 
-    /** Returns the start of a watcher whose state cannot be used. */
-    static ResumePoint resync(String because) {
-        return new ResumePoint(OptionalLong.empty(), Optional.of(because));
+    /** Returns the starting point for a watcher that must discard its state. */
+    static ResumePoint resync(String reason) {
+        return new ResumePoint(OptionalLong.empty(), Optional.of(reason));
     }
 
-    /** Returns the start of a watcher that has seen everything up to a revision of a registry. */
+    /**
+     * Returns the starting point for a watcher that has seen the revision {@code after}. The watcher must discard its
+     * state if {@code after} is higher than the current revision, or if the two registry ids differ. Revisions from
+     * different registries are not comparable.
+     */
     static ResumePoint resume(long after, String registryId, long current, String currentRegistryId) {
         if (!registryId.equals(currentRegistryId)) {
-            return resync("the registry is another one since");
+            return resync("the request's registry_id does not match the current registry");
         }
         if (after > current) {
-            return resync("revision " + after + " has not been yet");
+            return resync("revision " + after + " is higher than the gateway's current revision");
         }
         return new ResumePoint(OptionalLong.of(after), Optional.empty());
     }

@@ -1,6 +1,6 @@
 package io.rollcall.server.watch;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
@@ -10,21 +10,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watcher: a cursor into the shared history, and at most one snapshot under way. It has no queue, so a watcher that
- * does not read costs only one message (W2); when the history has moved past its cursor or its snapshot, it must resync
- * (W1).
+ * The state of one WatchNodes stream. It consists of a cursor into the namespace's shared {@link History} of changes,
+ * and the snapshot that is currently being sent, if any. There is no per-stream queue, so the gateway buffers only one
+ * message for a watcher that stops reading (W2). If the history drops changes that the watcher still needs, the watcher
+ * must resync: it discards its state and receives a new snapshot (W1).
  */
 final class Subscription extends Watcher {
-    private static final int BATCH = 256;
+    private static final int MAX_BATCH_SIZE = 256;
 
     private final History history;
     private final WatchSink sink;
     private final LongSupplier nanos;
 
-    /** The revision that the watcher has; -1 until its snapshot is complete. */
+    /** The last revision sent to the watcher, or -1 until its snapshot is complete. */
     private long cursor;
 
-    private @Nullable String resyncBecause;
+    private @Nullable String resyncReason;
     private @Nullable NamespaceState snapshot;
     private int lastNode;
 
@@ -39,34 +40,37 @@ final class Subscription extends Watcher {
         this.nanos = nanos;
         this.lastSent = nanos.getAsLong();
         this.cursor = from.after().orElse(-1);
-        this.resyncBecause = from.resyncBecause().orElse(null);
-        this.isProgressDue = from.after().isPresent(); // a watcher that resumes without a gap is told so at once
+        this.resyncReason = from.resyncReason().orElse(null);
+        this.isProgressDue = from.after().isPresent(); // a resumed watch gets a message even if nothing has changed
     }
 
     @Override
-    void markProgress(long now, long idleNanos) {
+    void notifyProgress(long now, long idleNanos) {
         if (now - lastSent >= idleNanos) {
             isProgressDue = true;
             wake();
         }
     }
 
-    /** Goes on if a message had to wait. The sink becomes ready after each message, mostly with nothing left to send. */
-    void ready() {
+    /**
+     * Called when the stream can accept another message. Schedules a send only if a message is waiting, because this
+     * callback fires after every message and there is usually nothing left to send.
+     */
+    void onReady() {
         if (awaitsReady) {
             wake();
         }
     }
 
     @Override
-    protected void refuse(RefusedException why) {
-        sink.refuse(why);
+    protected void refuse(RefusedException refusal) {
+        sink.refuse(refusal);
     }
 
     @Override
     protected boolean sendNext() {
         dropOutdatedSnapshot();
-        if (!isAnythingDue() || !isSinkReady() || !sendWhatIsDue()) {
+        if (!hasPending() || !isSinkReady() || !sendPending()) {
             return false;
         }
         isProgressDue = false;
@@ -74,12 +78,12 @@ final class Subscription extends Watcher {
         return true;
     }
 
-    private boolean isAnythingDue() {
+    private boolean hasPending() {
         return isProgressDue || cursor != history.state().revision();
     }
 
     private boolean isSinkReady() {
-        awaitsReady = true; // before the question: the sink may become ready right after its answer
+        awaitsReady = true; // set before calling isReady(), so that a concurrent onReady() is not missed
         if (!sink.isReady()) {
             return false;
         }
@@ -87,8 +91,8 @@ final class Subscription extends Watcher {
         return true;
     }
 
-    /** @return whether there was anything to send */
-    private boolean sendWhatIsDue() {
+    /** Sends the next pending message, and returns whether there was one to send. */
+    private boolean sendPending() {
         if (snapshot != null) {
             sendPart(snapshot);
             return true;
@@ -97,10 +101,10 @@ final class Subscription extends Watcher {
             beginSnapshot();
             return true;
         }
-        Optional<List<LogEntry>> entries = history.after(cursor, BATCH);
+        Optional<List<LogEntry>> entries = history.after(cursor, MAX_BATCH_SIZE);
         if (entries.isEmpty()) {
             resync(cursor);
-            return sendWhatIsDue();
+            return sendPending();
         }
         if (!entries.get().isEmpty()) {
             cursor = sink.changes(entries.get()).revision();
@@ -115,42 +119,48 @@ final class Subscription extends Watcher {
     }
 
     /**
-     * Drops a snapshot whose following changes are no longer held: the watcher would have to resync after it anyway. So
-     * it is told at once, and no outdated state is kept in memory.
+     * Abandons the snapshot that is being sent if the changes made after that snapshot are no longer in the history.
+     * The watcher would need another snapshot anyway, and starting over now avoids keeping an outdated state in memory.
      */
     private void dropOutdatedSnapshot() {
-        NamespaceState under = snapshot;
-        if (under != null && !history.holdsAfter(under.revision())) {
+        NamespaceState inProgress = snapshot;
+        if (inProgress != null && !history.retainsChangesAfter(inProgress.revision())) {
             snapshot = null;
-            resync(under.revision());
+            resync(inProgress.revision());
         }
     }
 
-    /** Returns whether it keeps a whole state in memory. For tests, while nothing runs. */
-    boolean holdsState() {
+    /**
+     * Returns whether a snapshot is held in memory. Intended for tests. Must not be called while messages are being
+     * sent.
+     */
+    boolean holdsSnapshot() {
         return snapshot != null;
     }
 
     private void resync(long after) {
-        resyncBecause = "the changes after revision " + after + " are not held any more";
+        resyncReason = "the changes after revision " + after + " have been compacted";
         cursor = -1;
     }
 
-    /** Begins a snapshot of the current state. An announced snapshot begins once the announcement has been sent. */
+    /**
+     * Starts sending a snapshot of the current state. If the watcher must first discard its own state, this method
+     * sends only a resync message. The snapshot then starts the next time this method is called.
+     */
     private void beginSnapshot() {
         NamespaceState state = history.state();
-        String reason = resyncBecause;
+        String reason = resyncReason;
         if (reason == null) {
             snapshot = state;
             lastNode = 0;
             sendPart(state);
         } else {
             sink.resync(reason, state);
-            resyncBecause = null;
+            resyncReason = null;
         }
     }
 
-    /** Sends a part of the snapshot. After the last part, sets the cursor to the revision of this state. */
+    /** Sends the next part of a snapshot. After the last part, moves the cursor to the snapshot's revision. */
     private void sendPart(NamespaceState state) {
         OptionalInt last = sink.snapshot(state, lastNode);
         if (last.isPresent()) {

@@ -1,7 +1,7 @@
 package io.rollcall.server.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Writes a watcher's stream as protobuf messages. A message is full at {@value #FULL_BYTES} bytes,
- * and holds at least one entry: so a watcher that does not read costs little memory, and one with the usual limit of
- * 4 MiB can read every message. The first message is smaller: only after it was sent is it known that the watcher reads
- * at all.
+ * Encodes a watch stream as protobuf messages. A message holds up to {@value #MAX_MESSAGE_BYTES} bytes of nodes or
+ * changes; a larger node or change is sent in a message of its own. The message size limit is well below gRPC's default
+ * of 4 MiB, and minimizes what the gateway must buffer for a stalled watcher. The first message has a lower limit, so
+ * that the gateway buffers even less for a client that never reads.
  */
 final class WatchMessages implements WatchSink {
-    private static final int FULL_BYTES = 16 << 10;
-    private static final int FULL_BYTES_AT_FIRST = 2 << 10;
+    private static final int MAX_MESSAGE_BYTES = 16 << 10;
+    private static final int MAX_FIRST_MESSAGE_BYTES = 2 << 10;
 
     private final ServerCallStreamObserver<EncodedReply> stream;
     private final Shared shared;
@@ -40,7 +40,7 @@ final class WatchMessages implements WatchSink {
         this.namespace = namespace;
     }
 
-    /** What the streams of all watchers share. */
+    /** The dependencies that all watch streams share. */
     record Shared(
             Registry registry,
             RegistryMessages messages,
@@ -55,18 +55,19 @@ final class WatchMessages implements WatchSink {
 
     @Override
     public void resync(String reason, NamespaceState next) {
-        send(at(next).setResync(WatchResync.newBuilder().setReason(reason)));
+        send(responseAt(next).setResync(WatchResync.newBuilder().setReason(reason)));
     }
 
     @Override
-    public OptionalInt snapshot(NamespaceState of, int after) {
-        NodeLists.Part part = shared.lists.part(namespace, of.nodes(), after, fullBytes(), isFirst);
-        WatchSnapshot others = WatchSnapshot.newBuilder()
-                .setLeader(shared.messages.leader(of.leader()))
-                .setBootstrap(shared.messages.bootstrap(of.bootstrap()))
+    public OptionalInt snapshot(NamespaceState state, int after) {
+        NodeLists.Part part = shared.lists.part(namespace, state.nodes(), after, maxBytes(), isFirst);
+        WatchSnapshot otherFields = WatchSnapshot.newBuilder()
+                .setLeader(shared.messages.leader(state.leader()))
+                .setBootstrap(shared.messages.bootstrap(state.bootstrap()))
                 .setComplete(part.isComplete())
                 .build();
-        send(EncodedReply.of(at(of).build(), WatchNodesResponse.SNAPSHOT_FIELD_NUMBER, others, part.entries()));
+        send(EncodedReply.of(
+                responseAt(state).build(), WatchNodesResponse.SNAPSHOT_FIELD_NUMBER, otherFields, part.entries()));
         return part.isComplete() ? OptionalInt.empty() : OptionalInt.of(part.lastId());
     }
 
@@ -76,32 +77,33 @@ final class WatchMessages implements WatchSink {
         LogEntry last = entries.get(0);
         for (LogEntry entry : entries) {
             byte[] change = shared.changes.encoded(namespace, entry);
-            if (changes.size() > 0 && changes.size() + change.length > fullBytes()) {
+            if (changes.size() > 0 && changes.size() + change.length > maxBytes()) {
                 break;
             }
             changes.add(change, 0, change.length);
             last = entry;
         }
-        WatchNodesResponse others = shared.envelope
-                .at(WatchNodesResponse.newBuilder(), last.revision(), last.epoch(), branchOf(last.revision()))
+        WatchNodesResponse otherFields = shared.envelope
+                .stampRevision(
+                        WatchNodesResponse.newBuilder(), last.revision(), last.epoch(), branchOf(last.revision()))
                 .build();
         send(EncodedReply.of(
-                others, WatchNodesResponse.CHANGES_FIELD_NUMBER, WatchChanges.getDefaultInstance(), changes));
+                otherFields, WatchNodesResponse.CHANGES_FIELD_NUMBER, WatchChanges.getDefaultInstance(), changes));
         return last;
     }
 
     @Override
     public void progress(NamespaceState now) {
-        send(at(now).setProgress(WatchProgress.getDefaultInstance()));
+        send(responseAt(now).setProgress(WatchProgress.getDefaultInstance()));
     }
 
     @Override
-    public void refuse(RefusedException why) {
-        stream.onError(why);
+    public void refuse(RefusedException refusal) {
+        stream.onError(refusal);
     }
 
-    private int fullBytes() {
-        return isFirst ? FULL_BYTES_AT_FIRST : FULL_BYTES;
+    private int maxBytes() {
+        return isFirst ? MAX_FIRST_MESSAGE_BYTES : MAX_MESSAGE_BYTES;
     }
 
     private void send(WatchNodesResponse.Builder message) {
@@ -113,11 +115,15 @@ final class WatchMessages implements WatchSink {
         stream.onNext(message);
     }
 
-    private WatchNodesResponse.Builder at(NamespaceState state) {
-        return shared.envelope.on(WatchNodesResponse.newBuilder(), state);
+    private WatchNodesResponse.Builder responseAt(NamespaceState state) {
+        return shared.envelope.stamp(WatchNodesResponse.newBuilder(), state);
     }
 
-    /** Changes are sent only after they are in the visible state. */
+    /**
+     * Returns the id of the branch of the revision history (like a PostgreSQL timeline) to which a revision belongs.
+     * The registry's current state always includes the revision, because a change is applied to the state before it is
+     * sent to watchers.
+     */
     private long branchOf(long revision) {
         return shared.registry
                 .find(namespace)

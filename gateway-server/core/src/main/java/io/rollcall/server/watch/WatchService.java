@@ -2,13 +2,13 @@ package io.rollcall.server.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LeaseKeeper;
-import io.rollcall.server.registry.LostBranches;
+import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.grpc.EncodedReply;
@@ -20,19 +20,24 @@ import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** Serves WatchNodes. Thread-safe; the caller comes from the current gRPC context. */
+/** Implements the WatchNodes RPC. Thread-safe. The caller's identity is read from the current gRPC context. */
 public final class WatchService {
     private final Registry registry;
     private final Feed feed;
-    private final LostBranches lost;
+    private final LostBranchDetector lostBranches;
     private final WatchMessages.Shared shared;
 
     /** @param nanos the monotonic clock */
     public WatchService(
-            Registry registry, Feed feed, LostBranches lost, LeaseKeeper leases, Clock clock, LongSupplier nanos) {
+            Registry registry,
+            Feed feed,
+            LostBranchDetector lostBranches,
+            LeaseKeeper leases,
+            Clock clock,
+            LongSupplier nanos) {
         this.registry = registry;
         this.feed = feed;
-        this.lost = lost;
+        this.lostBranches = lostBranches;
         RegistryMessages messages = new RegistryMessages(leases, clock);
         this.shared = new WatchMessages.Shared(
                 registry,
@@ -42,24 +47,33 @@ public final class WatchService {
                 new ReplyEnvelope(registry.id()));
     }
 
-    /** Starts a stream and returns at once; it runs until the watcher ends it or the gateway closes. */
+    /**
+     * Starts a watch and returns immediately. The stream stays open until the client cancels it or the gateway closes
+     * it.
+     */
     public void watchNodes(WatchNodesRequest request, StreamObserver<EncodedReply> reply) {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
         ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
         CompletableFuture<Subscription> subscribed =
-                subscribe(request, registry.of(namespace).stateFrom(seen(request)), caller, stream);
-        LateSubscription subscription = new LateSubscription();
-        stream.setOnCancelHandler(subscription::end);
-        stream.setOnCloseHandler(subscription::end); // also ended when its credentials end
-        stream.setOnReadyHandler(subscription::ready);
-        var unused = subscribed.thenAccept(subscription::begin).exceptionally(failure -> {
+                subscribe(request, registry.of(namespace).stateAtLeast(lastSeenRevision(request)), caller, stream);
+        DeferredSubscription subscription = new DeferredSubscription();
+        stream.setOnCancelHandler(subscription::cancel);
+        // The gateway may close the call itself, for example when the caller's credentials expire.
+        stream.setOnCloseHandler(subscription::cancel);
+        stream.setOnReadyHandler(subscription::onReady);
+        var unused = subscribed.thenAccept(subscription::attach).exceptionally(failure -> {
             reply.onError(failure.getCause() == null ? failure : failure.getCause());
             return null;
         });
     }
 
-    /** @throws RefusedException if the state is there and the namespace has as many watchers as it may */
+    /**
+     * Creates the subscription once the namespace state is available.
+     *
+     * @throws RefusedException if the state is already available and the namespace has reached its limit of watchers.
+     *     If the state becomes available later, the same exception is reported through the returned future.
+     */
     private CompletableFuture<Subscription> subscribe(
             WatchNodesRequest request,
             CompletableFuture<NamespaceState> state,
@@ -70,8 +84,11 @@ public final class WatchService {
                 : state.thenApplyAsync(reached -> subscribe(request, reached, caller, stream), feed.pool());
     }
 
-    /** Returns the last revision of this registry that the watcher has seen. */
-    private long seen(WatchNodesRequest request) {
+    /**
+     * Returns the last revision that the watcher has seen. Returns 0 if the watcher has seen no revision, or if the
+     * registry id in the request differs from this registry's id.
+     */
+    private long lastSeenRevision(WatchNodesRequest request) {
         if (request.getAfterRevision() < 0) {
             throw Refusal.BAD_FIELD.because("after_revision: " + request.getAfterRevision() + " (expected: 0 or more)");
         }
@@ -94,8 +111,11 @@ public final class WatchService {
             return ResumePoint.snapshot();
         }
         boolean isThisRegistry = request.getRegistryId().equals(registry.id());
-        if (isThisRegistry && !lost.isOurs(namespace, state, request.getBranch(), request.getAfterRevision(), caller)) {
-            return ResumePoint.resync("revision " + request.getAfterRevision() + " is not on the branch that was told");
+        if (isThisRegistry
+                && !lostBranches.isInHistory(
+                        namespace, state, request.getBranch(), request.getAfterRevision(), caller)) {
+            return ResumePoint.resync("revision " + request.getAfterRevision()
+                    + " is not in this registry's history; the store may have been restored to an earlier state");
         }
         return ResumePoint.resume(request.getAfterRevision(), request.getRegistryId(), state.revision(), registry.id());
     }

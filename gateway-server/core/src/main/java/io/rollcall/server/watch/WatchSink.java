@@ -1,40 +1,43 @@
 package io.rollcall.server.watch;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** One watcher's stream; each method sends a message. Used by one thread at a time; never waits. */
+/** The outbound side of a watch stream. Methods never block, and must be called by one thread at a time. */
 interface WatchSink {
 
-    /** Returns whether everything sent has left; until then no more messages are built for the watcher. */
+    /**
+     * Returns whether all previous messages have been written. Callers should not build another message until this is
+     * true.
+     */
     boolean isReady();
 
-    /** Announces a snapshot of {@code next}, because the watcher's state cannot be continued. */
+    /** Notifies the watcher that it must discard its state. The gateway then sends a snapshot of {@code next}. */
     void resync(String reason, NamespaceState next);
 
     /**
-     * Sends as many nodes as fit, in the order of their ids; the snapshot is complete with the last node. The first
-     * message of a stream may have none.
+     * Sends the next part of a snapshot, with as many nodes as fit in one message, ordered by id. The first message of
+     * a stream may contain no nodes.
      *
-     * @param after the id of the last node sent before; 0: none
-     * @return the id of the last node sent now; empty: the snapshot is complete
+     * @param after the id of the last node that was already sent, or 0 for the first part
+     * @return the id of the last node in this part, or empty if the snapshot is complete
      */
-    OptionalInt snapshot(NamespaceState of, int after);
+    OptionalInt snapshot(NamespaceState state, int after);
 
     /**
-     * Sends as many changes as fit, from the first on.
+     * Sends as many changes as fit in one message, starting with the first.
      *
-     * @param entries at least one
+     * @param entries the changes to send; must not be empty
      * @return the last entry sent
      */
     LogEntry changes(List<LogEntry> entries);
 
-    /** Reports that nothing happened up to the revision of {@code now}. */
+    /** Notifies the watcher that it has received all changes up to the revision of the given state. */
     void progress(NamespaceState now);
 
-    /** Ends the stream. */
-    void refuse(RefusedException why);
+    /** Closes the stream with the given refusal. */
+    void refuse(RefusedException refusal);
 }

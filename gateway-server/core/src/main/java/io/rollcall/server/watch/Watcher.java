@@ -1,7 +1,7 @@
 package io.rollcall.server.watch;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.watchdog.OutOfMemory;
@@ -12,19 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stream that follows a namespace, and counts as one of its watches ({@code quota-watchers}) until it ends.
+ * The base class for streams that send a namespace's changes to a client. A watcher counts against
+ * {@code quota-watchers} until it is stopped.
  *
- * <p>Threads: any thread {@link #wake wakes} it, and each change does; one thread of the pool at a time sends.
+ * <p>Sending is scheduled after every change in the namespace, and whenever any thread calls {@link #wake}. Messages
+ * are sent on the {@link Feed}'s thread pool, by one thread at a time.
  */
 public abstract class Watcher {
     private static final Logger log = LoggerFactory.getLogger(Watcher.class);
 
     private final History history;
     private final AtomicInteger signals = new AtomicInteger();
-    private volatile boolean isOver;
+    private volatile boolean isStopped;
     private volatile @Nullable RefusedException refusal;
 
-    /** @throws RefusedException if the namespace is not served */
+    /** @throws RefusedException if this gateway does not serve the namespace */
     protected Watcher(Feed feed, NamespaceName namespace) {
         this(feed.of(namespace));
     }
@@ -34,22 +36,22 @@ public abstract class Watcher {
     }
 
     /**
-     * Sends the next message if there is one and the client is ready for it. Never waits.
+     * Sends the next message, if there is one and the client is ready for it. Must not block.
      *
      * @return whether there may be more to send
-     * @throws RefusedException if the stream must end
+     * @throws RefusedException if the stream must be closed
      */
     protected abstract boolean sendNext();
 
-    /** Ends the client's stream with this reason. */
-    protected abstract void refuse(RefusedException why);
+    /** Closes the client's stream with the given refusal. */
+    protected abstract void refuse(RefusedException reason);
 
     /**
-     * Starts to follow the namespace. Wake it to send the first message.
+     * Subscribes this watcher to the namespace's changes. Call {@link #wake} afterwards to send the first message.
      *
-     * @throws RefusedException if the namespace has as many watches as it may, or the gateway closes
+     * @throws RefusedException if the namespace has reached its limit of watchers, or the gateway is shutting down
      */
-    public final void begin() {
+    public final void start() {
         history.admit(this);
     }
 
@@ -58,44 +60,50 @@ public abstract class Watcher {
         return history.state();
     }
 
-    /** Schedules sending, after a change or when the client becomes ready. Never waits. */
+    /**
+     * Schedules a task that sends this watcher's pending messages. Call this method after a change, or when the client
+     * can accept more messages. Never blocks.
+     */
     public final void wake() {
         if (signal()) {
             history.pool().execute(this::run);
         }
     }
 
-    /** Schedules sending for all watchers of the namespace. Never waits. */
+    /** Schedules a task that sends pending messages to all watchers of the namespace. Never blocks. */
     protected final void wakeAll() {
-        history.wakeSoon();
+        history.scheduleWakeAll();
     }
 
-    /** Notes that there may be something to send. Returns whether the caller must {@link #run} it, on the pool. */
+    /**
+     * Signals that there may be something to send. If this returns true, no sending task is active, and the caller must
+     * invoke {@link #run} on the thread pool.
+     */
     final boolean signal() {
         return signals.getAndIncrement() == 0;
     }
 
-    /** Sends a sign of life if nothing was sent for that long. */
-    void markProgress(long now, long idleNanos) {}
+    /** Schedules a progress notification if nothing has been sent for {@code idleNanos}. Does nothing by default. */
+    void notifyProgress(long now, long idleNanos) {}
 
-    /** Returns whether it has stopped following, for whichever reason. */
-    protected final boolean isOver() {
-        return isOver;
+    /** Returns whether this watcher has stopped, for any reason. */
+    protected final boolean isStopped() {
+        return isStopped;
     }
 
-    /** Stops following because the client has left. */
-    public final void end() {
-        isOver = true;
+    /** Unsubscribes this watcher and stops counting it against {@code quota-watchers}, without notifying the client. */
+    public final void stop() {
+        isStopped = true;
         history.release(this);
     }
 
-    /** Ends the client's stream with this reason, from any thread. */
-    final void end(RefusedException why) {
-        refusal = why;
+    /** Asynchronously closes the client's stream with the given refusal. May be called from any thread. */
+    final void stop(RefusedException reason) {
+        refusal = reason;
         wake();
     }
 
-    /** Sends what there is. Call it once for each {@link #signal} that returned true. */
+    /** Sends all pending messages. Must be called once for each {@link #signal} that returned true. */
     final void run() {
         int seen;
         do {
@@ -103,10 +111,10 @@ public abstract class Watcher {
             try {
                 sendAll();
             } catch (RejectedExecutionException e) {
-                log.debug("the port closed before a watcher was told", e);
-                end();
+                log.debug("the server shut down before a message could be sent to a watcher", e);
+                stop();
             } catch (RuntimeException | Error e) {
-                end();
+                stop();
                 refuse(refusalFor(e));
             }
         } while (signals.addAndGet(-seen) != 0);
@@ -114,11 +122,11 @@ public abstract class Watcher {
 
     private void sendAll() {
         boolean hasMore = true;
-        while (hasMore && !isOver) {
-            RefusedException why = refusal;
-            if (why != null) {
-                end();
-                refuse(why);
+        while (hasMore && !isStopped) {
+            RefusedException reason = refusal;
+            if (reason != null) {
+                stop();
+                refuse(reason);
                 return;
             }
             hasMore = sendNext();
@@ -129,10 +137,10 @@ public abstract class Watcher {
         if (thrown instanceof RefusedException refused) {
             return refused;
         }
-        if (OutOfMemory.endProcessOrRefuse(thrown)) {
+        if (OutOfMemory.exitOrRefuse(thrown)) {
             return RefusedException.noMemory();
         }
-        log.error("a watcher's stream failed", thrown);
-        return Refusal.INTERNAL.because("the gateway failed to go on with this stream; resume it");
+        log.error("closing a watch stream because of an unexpected error while sending", thrown);
+        return Refusal.INTERNAL.because("internal error while sending on this stream; resume the watch");
     }
 }

@@ -1,4 +1,4 @@
-/** Streams the changes of a namespace to its watchers: in order, without gaps or duplicates. */
+/** Streams the changes of a namespace to its watchers in order, without gaps or duplicates (W1). */
 @NullMarked
 package io.rollcall.server.watch;
 

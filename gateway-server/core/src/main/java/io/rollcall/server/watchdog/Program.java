@@ -8,15 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the body of a main method, so that any exception ends the process with one sentence on standard error and an
- * exit code. An uncaught exception would end only the main thread: the process would go on with the others, serve
- * nothing and hold its files.
+ * Runs the body of a main method. If the body throws, prints a one-line message to standard error and exits with an
+ * error code. The explicit exit is needed because an uncaught exception terminates only the main thread. The remaining
+ * threads would keep the process running, and the process would keep its file locks.
  *
  * <p>The stack trace is logged at level debug.
  */
 public final class Program {
     private static final Logger log = LoggerFactory.getLogger(Program.class);
-    private static final int DEEPEST_CAUSE = 8;
+    private static final int MAX_CAUSE_DEPTH = 8;
 
     private Program() {}
 
@@ -26,61 +26,66 @@ public final class Program {
     }
 
     /**
-     * Runs the body, and returns when it does.
+     * Runs the body, and exits the process if the body throws.
      *
-     * @param failed the beginning of the sentence if it throws
-     * @param exitCode of the process if it throws
+     * @param errorPrefix the prefix of the error message
+     * @param exitCode the exit code to use if the body throws
      */
-    public static void run(String failed, int exitCode, Body body) {
+    public static void run(String errorPrefix, int exitCode, Body body) {
         try {
             body.run();
         } catch (Exception | Error e) {
-            OutOfMemory.endProcessIf(e);
-            log.debug("what ended the program", e);
-            end(failed + sentence(e), exitCode);
+            OutOfMemory.exitIfOutOfMemory(e);
+            log.debug("the program failed", e);
+            exit(errorPrefix + describe(e), exitCode);
         }
     }
 
-    /** Writes the sentence and ends the process. */
-    public static void end(String sentence, int exitCode) {
-        System.err.println(sentence);
+    /** Prints the message to standard error and exits the process. */
+    public static void exit(String message, int exitCode) {
+        System.err.println(message);
         System.exit(exitCode);
     }
 
     /**
-     * Describes an exception for the operator: the message of exceptions thrown by the program itself; of all others,
-     * errors included, the type, cause and location.
+     * Describes an exception for the operator. For an expected failure, such as an I/O or validation error, returns
+     * only the message. For any other exception or error, returns its type, root cause and source location.
      */
-    public static String sentence(Throwable thrown) {
+    public static String describe(Throwable thrown) {
         @Nullable Throwable cause = thrown.getCause();
-        Throwable told = thrown instanceof UncheckedIOException && cause != null ? cause : thrown;
-        String message = told.getMessage();
-        if (told instanceof FileSystemException) {
-            return told.getClass().getSimpleName() + ": " + message; // the message is often only the file's name
+        Throwable failure = thrown instanceof UncheckedIOException && cause != null ? cause : thrown;
+        String message = failure.getMessage();
+        if (failure instanceof FileSystemException) {
+            // Include the exception type, because the message is often only the file name.
+            return failure.getClass().getSimpleName() + ": " + message;
         }
-        if (message != null && (told instanceof IOException || isOwnRefusal(told))) {
+        if (message != null && (failure instanceof IOException || isValidationError(failure))) {
             return message;
         }
-        if (told instanceof OutOfMemoryError) {
-            return oneLine("out of memory (" + message + "); start it with more (-Xmx)");
+        if (failure instanceof OutOfMemoryError) {
+            return oneLine("out of memory (" + message + "); increase the heap size (-Xmx)");
         }
-        Throwable root = root(told);
-        return oneLine("unexpected " + told
-                + (root == told ? "" : ", caused by " + root)
-                + place(root)
-                + "; this is a defect of the program or its installation, please report it");
+        Throwable root = rootCause(failure);
+        return oneLine("unexpected " + failure
+                + (root == failure ? "" : ", caused by " + root)
+                + location(root)
+                + "; this is a bug or a broken installation, please report it");
     }
 
-    /** A library's subclass, such as NumberFormatException, means that a check is missing. Ours carry a message for users. */
-    private static boolean isOwnRefusal(Throwable thrown) {
+    /**
+     * Returns whether the exception is one of Rollcall's validation errors, whose messages are written for users.
+     * Subclasses of IllegalArgumentException from the JDK or a library, such as NumberFormatException, do not count.
+     * Such a subclass indicates that Rollcall failed to validate some input.
+     */
+    private static boolean isValidationError(Throwable thrown) {
         Class<?> type = thrown.getClass();
         return thrown instanceof IllegalArgumentException
                 && (type == IllegalArgumentException.class || type.getName().startsWith("io.rollcall."));
     }
 
-    private static Throwable root(Throwable thrown) {
+    private static Throwable rootCause(Throwable thrown) {
         Throwable root = thrown;
-        for (int depth = 0; depth < DEEPEST_CAUSE; depth++) {
+        for (int depth = 0; depth < MAX_CAUSE_DEPTH; depth++) {
             @Nullable Throwable cause = root.getCause();
             if (cause == null) {
                 break;
@@ -90,7 +95,7 @@ public final class Program {
         return root;
     }
 
-    private static String place(Throwable thrown) {
+    private static String location(Throwable thrown) {
         StackTraceElement[] trace = thrown.getStackTrace();
         return trace.length == 0 ? "" : " at " + trace[0];
     }

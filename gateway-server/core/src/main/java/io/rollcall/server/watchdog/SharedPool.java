@@ -6,47 +6,52 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small thread pool for the work of calls. Each thread is watched while it works, not while it is idle. Waiting in
- * the queue is not watched: the queue may be long under load.
+ * A small thread pool for processing calls. The watchdog monitors each thread only while it runs a task. Time spent in
+ * the queue is not monitored, because the queue can be long under load.
  */
 public final class SharedPool extends ThreadPoolExecutor {
-    private static final ThreadLocal<CheckIn> WORKER = new ThreadLocal<>();
+    private static final ThreadLocal<ThreadHeartbeat> WORKER = new ThreadLocal<>();
 
     /**
-     * @param name of its threads, which are daemons and start as they are needed
-     * @param watchdog watches them
+     * @param name the name of the pool's threads, which are daemon threads and start on demand
+     * @param watchdog the watchdog that monitors the threads
      */
     public SharedPool(String name, int threads, Watchdog watchdog) {
         super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-            Thread thread = new Thread(() -> watched(name, watchdog, work), name);
+            Thread thread = new Thread(() -> runMonitored(name, watchdog, work), name);
             thread.setDaemon(true);
             return thread;
         });
     }
 
-    private static void watched(String name, Watchdog watchdog, Runnable work) {
-        CheckIn checkIn = new CheckIn(name);
-        checkIn.rests();
-        WORKER.set(checkIn);
-        watchdog.watch(checkIn);
+    private static void runMonitored(String name, Watchdog watchdog, Runnable work) {
+        ThreadHeartbeat heartbeat = new ThreadHeartbeat(name);
+        heartbeat.markIdle();
+        WORKER.set(heartbeat);
+        watchdog.watch(heartbeat);
         try {
             work.run();
         } finally {
-            watchdog.forget(checkIn); // the pool replaces a thread whose task threw
+            // A thread terminates if its task throws. The pool replaces that thread, so the watchdog must not report
+            // the termination.
+            watchdog.unwatch(heartbeat);
         }
     }
 
     @Override
     protected void beforeExecute(Thread thread, Runnable task) {
-        WORKER.get().here();
+        WORKER.get().beat();
     }
 
-    /** Exceptions of the task also go to the thread's handler of uncaught exceptions. */
+    /**
+     * Exits the process if the task ran out of memory. Any other exception goes to the thread's uncaught exception
+     * handler.
+     */
     @Override
     protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
-        WORKER.get().rests();
+        WORKER.get().markIdle();
         if (thrown != null) {
-            OutOfMemory.endProcessIf(thrown);
+            OutOfMemory.exitIfOutOfMemory(thrown);
         }
     }
 }

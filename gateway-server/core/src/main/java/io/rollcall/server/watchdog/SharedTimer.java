@@ -7,54 +7,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A single thread for periodic and delayed tasks. A task that throws is logged and repeated as scheduled; a plain
- * executor would drop it silently. The thread checks in with every task.
+ * A single thread for periodic and delayed tasks. If a periodic task throws, the exception is logged and the task stays
+ * scheduled, whereas a plain executor would silently cancel the task. The thread sends a watchdog heartbeat before and
+ * after every task.
  */
 public final class SharedTimer extends ScheduledThreadPoolExecutor {
     private static final Logger log = LoggerFactory.getLogger(SharedTimer.class);
 
-    private final CheckIn checkIn;
+    private final ThreadHeartbeat heartbeat;
 
-    /** @param name of its thread, which is a daemon and starts with the first task */
+    /** @param name the name of the thread, which is a daemon thread and starts with the first task */
     public SharedTimer(String name) {
         super(1, task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
         });
-        this.checkIn = new CheckIn(name);
+        this.heartbeat = new ThreadHeartbeat(name);
     }
 
-    /** Returns the check-in of its thread, which checks in as often as its most frequent task. */
-    public CheckIn checkIn() {
-        return checkIn;
+    /** Returns the watchdog heartbeat of the thread, which is updated only when a task runs. */
+    public ThreadHeartbeat heartbeat() {
+        return heartbeat;
     }
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        return super.schedule(guarded(task), delay, unit);
+        return super.schedule(monitored(task), delay, unit);
     }
 
     @Override
-    public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long initial, long period, TimeUnit unit) {
-        return super.scheduleAtFixedRate(guarded(task), initial, period, unit);
+    public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long initialDelay, long period, TimeUnit unit) {
+        return super.scheduleAtFixedRate(monitored(task), initialDelay, period, unit);
     }
 
     @Override
-    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long initial, long delay, TimeUnit unit) {
-        return super.scheduleWithFixedDelay(guarded(task), initial, delay, unit);
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long initialDelay, long delay, TimeUnit unit) {
+        return super.scheduleWithFixedDelay(monitored(task), initialDelay, delay, unit);
     }
 
-    private Runnable guarded(Runnable task) {
+    private Runnable monitored(Runnable task) {
         return () -> {
-            checkIn.here();
+            heartbeat.beat();
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                OutOfMemory.endProcessIf(e);
-                log.error("{}: a task failed; what comes again is run again", checkIn.name(), e);
+                OutOfMemory.exitIfOutOfMemory(e);
+                log.error("{}: a scheduled task failed; if it is periodic, it will run again", heartbeat.name(), e);
             }
-            checkIn.here();
+            heartbeat.beat();
         };
     }
 }

@@ -12,76 +12,89 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process when a shared thread has died or is stuck: otherwise callers would wait forever, withdrawn
- * credentials stay valid or leases never end, while the gateway looks healthy.
+ * Terminates the process when a critical thread has died or is hung. Without the watchdog, the gateway would still look
+ * healthy, although callers might wait forever, revoked credentials might stay valid, or leases might never expire. The
+ * watchdog checks all threads once a second, and each check is called a tick:
  *
  * <pre>
- *   tick 1 … 30   the thread did not come round     nothing yet
- *   tick 30       the listener is told              alarm, health NOT_SERVING: callers go elsewhere
- *   tick 33       the process ends                  exit code 1; a supervisor starts it again
+ *   ticks without progress   action (with the default limit)
+ *   1 to 29                  none
+ *   30                       notify the listener, which raises an alarm and reports NOT_SERVING to callers
+ *   33                       exit the process with code 1, so that a supervisor can restart it
  * </pre>
  *
- * Counts ticks, not time: a pause of the whole process (SIGSTOP, a sleeping laptop) is one tick. The end is irrevocable
- * once the listener was called.
+ * The watchdog counts ticks rather than elapsed time, so a pause of the whole process (SIGSTOP, a suspended laptop)
+ * counts as one tick. Once the listener has been notified, the exit cannot be canceled.
  *
- * <p>Threads: a dedicated thread ticks; the listener is called on another, since the cause of a stuck thread may block
- * the listener too (a log that nobody reads). {@link #watch} and {@link #forget} may be called from any thread.
+ * <p>A dedicated thread runs the ticks. The listener is called on a second thread, because the listener may hang for
+ * the same reason as the watched thread (for example, a full log pipe). {@link #watch} and {@link #unwatch} may be
+ * called from any thread.
  */
 public final class Watchdog implements AutoCloseable {
-    /** Ticks (seconds) after which a thread counts as stuck. */
-    public static final int LIMIT = 30;
+    /** The default number of ticks (seconds) without progress after which a thread is considered hung. */
+    public static final int DEFAULT_LIMIT = 30;
 
-    /** Ticks between the alarm and the end. */
-    static final int GRACE = 3;
+    /** The number of ticks (seconds) between notifying the listener and exiting the process. */
+    static final int GRACE_TICKS = 3;
 
-    /** An executor replaces a dead thread within a tick or two; after this many ticks it is not replaced. */
-    static final int DEAD = 3;
+    /**
+     * The number of ticks (seconds) after which a terminated thread is reported as dead. The delay gives an executor
+     * time to replace the thread, which takes a tick or two.
+     */
+    static final int DEAD_TICKS = 3;
 
     private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int EXIT_CODE = 1;
 
-    /** Larger than any thread-local allocation buffer, so that it comes from the shared heap. */
+    /**
+     * The size of the array that is allocated on every tick to test whether the heap is full. The array is larger than
+     * a thread-local allocation buffer, so that the memory comes from the shared heap.
+     */
     private static final int PROBE_BYTES = 256 << 10;
 
     private final int limit;
     private final Listener listener;
-    private final Executor herald;
-    private final Runnable end;
-    private final List<CheckIn> watched = new CopyOnWriteArrayList<>();
+    private final Executor listenerExecutor;
+    private final Runnable exit;
+    private final List<ThreadHeartbeat> watched = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "watchdog");
     private volatile boolean isClosed;
     private int ticksLeft = Integer.MAX_VALUE;
 
-    @SuppressWarnings("unused") // written, so that the allocation is not optimized away
+    // The field is never read. Storing the array here prevents the JIT compiler from removing the allocation.
+    @SuppressWarnings("unused")
     private volatile byte @Nullable [] probe;
 
-    /** Called once, with the thread because of which the process will end. */
+    /** Notified once, when the watchdog has decided to terminate the process. */
     public interface Listener {
         /**
-         * @param culprit the thread that did not check in
-         * @param how completes a sentence that begins with the thread's name
+         * @param culprit the heartbeat of the dead or hung thread
+         * @param problem the problem, phrased to follow the thread name, such as "has terminated"
          */
-        void willEnd(CheckIn culprit, String how);
+        void beforeExit(ThreadHeartbeat culprit, String problem);
     }
 
-    /** @param limit ticks (seconds) after which a thread counts as stuck, 1 or more; see {@link #LIMIT} */
+    /**
+     * @param limit the number of ticks (seconds) without progress after which a thread is considered hung; at least 1.
+     *     See {@link #DEFAULT_LIMIT}.
+     */
     public Watchdog(int limit, Listener listener) {
-        this(limit, listener, heraldOfItsOwn(), () -> Runtime.getRuntime().halt(EXIT_CODE));
+        this(limit, listener, newListenerExecutor(), () -> Runtime.getRuntime().halt(EXIT_CODE));
     }
 
-    Watchdog(int limit, Listener listener, Executor herald, Runnable end) {
+    Watchdog(int limit, Listener listener, Executor listenerExecutor, Runnable exit) {
         if (limit < 1) {
             throw new IllegalArgumentException("watchdog limit: " + limit + " ticks (expected: 1 or more)");
         }
         this.limit = limit;
         this.listener = listener;
-        this.herald = herald;
-        this.end = end;
+        this.listenerExecutor = listenerExecutor;
+        this.exit = exit;
         thread.setDaemon(true);
     }
 
-    private static Executor heraldOfItsOwn() {
+    private static Executor newListenerExecutor() {
         return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread thread = new Thread(task, "watchdog-alarm");
             thread.setDaemon(true);
@@ -90,19 +103,20 @@ public final class Watchdog implements AutoCloseable {
     }
 
     /** Starts watching a thread. */
-    public void watch(CheckIn checkIn) {
-        watched.add(checkIn);
+    public void watch(ThreadHeartbeat heartbeat) {
+        watched.add(heartbeat);
     }
 
-    /** Stops watching a thread that ended normally. */
-    public void forget(CheckIn checkIn) {
-        watched.remove(checkIn);
+    /** Stops watching a thread, so that its termination is not reported as a failure. */
+    public void unwatch(ThreadHeartbeat heartbeat) {
+        watched.remove(heartbeat);
     }
 
-    /** Starts to tick every second. */
+    /** Starts the watchdog thread, which checks the watched threads every second. */
     public void start() {
-        if (herald instanceof ThreadPoolExecutor own) {
-            own.prestartAllCoreThreads(); // a thread may not be available later
+        if (listenerExecutor instanceof ThreadPoolExecutor pool) {
+            // Start the listener's thread now, because a failing process may no longer be able to create threads.
+            pool.prestartAllCoreThreads();
         }
         thread.start();
     }
@@ -112,50 +126,52 @@ public final class Watchdog implements AutoCloseable {
             try {
                 Thread.sleep(TICK.toMillis());
                 tick();
-                probe = new byte[PROBE_BYTES]; // other code may have swallowed the error: a full heap shows here too
+                // Allocate an array to detect a full heap, even if other code has swallowed the OutOfMemoryError.
+                probe = new byte[PROBE_BYTES];
                 probe = null;
             } catch (InterruptedException e) {
-                return; // closed
+                return; // close() interrupted this thread
             } catch (RuntimeException | Error e) {
-                OutOfMemory.endProcessIf(e);
-                log.error("a tick of the watchdog failed; the next one follows", e);
+                OutOfMemory.exitIfOutOfMemory(e);
+                log.error("a watchdog check failed; retrying in one second", e);
             }
         }
     }
 
     void tick() {
-        OutOfMemory.endIfLate();
+        OutOfMemory.haltIfExitIsBlocked();
         if (ticksLeft != Integer.MAX_VALUE) {
             if (--ticksLeft <= 0) {
-                end.run();
+                exit.run();
             }
             return;
         }
-        for (CheckIn checkIn : watched) {
-            checkIn.tick();
-            if (checkIn.deadTicks() >= DEAD) {
-                bark(checkIn, "has ended");
+        for (ThreadHeartbeat heartbeat : watched) {
+            heartbeat.tick();
+            if (heartbeat.deadTicks() >= DEAD_TICKS) {
+                scheduleExit(heartbeat, "has terminated");
                 return;
             }
-            if (checkIn.silentTicks() >= limit) {
-                bark(checkIn, "has not come round for " + limit + " s");
+            if (heartbeat.stalledTicks() >= limit) {
+                scheduleExit(heartbeat, "has made no progress for " + limit + " s");
                 return;
             }
         }
     }
 
-    private void bark(CheckIn culprit, String how) {
-        ticksLeft = GRACE; // first: the process ends even if the listener fails
-        herald.execute(() -> listener.willEnd(culprit, how));
+    private void scheduleExit(ThreadHeartbeat culprit, String problem) {
+        // Start the countdown before notifying the listener, so that the process exits even if the listener fails.
+        ticksLeft = GRACE_TICKS;
+        listenerExecutor.execute(() -> listener.beforeExit(culprit, problem));
     }
 
-    /** Stops watching; does not wait. */
+    /** Stops the watchdog without waiting for its threads to terminate. */
     @Override
     public void close() {
         isClosed = true;
         thread.interrupt();
-        if (herald instanceof ThreadPoolExecutor own) {
-            own.shutdown();
+        if (listenerExecutor instanceof ThreadPoolExecutor pool) {
+            pool.shutdown();
         }
     }
 }

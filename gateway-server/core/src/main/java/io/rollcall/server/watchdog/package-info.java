@@ -1,4 +1,4 @@
-/** Ends the process rather than have it serve with threads that are dead, stuck or out of memory. */
+/** Terminates the process when a critical thread dies or hangs, or when memory is exhausted. */
 @NullMarked
 package io.rollcall.server.watchdog;
 

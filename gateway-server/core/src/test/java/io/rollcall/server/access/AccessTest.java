@@ -2,7 +2,7 @@ package io.rollcall.server.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.Caller.NodeCaller;
 import io.rollcall.server.identity.Caller.OperatorCaller;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each kind of caller against each permission. */
+/** Tests every kind of caller against every permission. */
 class AccessTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final Caller NODE_3 = new NodeCaller(ALPHA, NodeId.of(3));
@@ -30,9 +30,10 @@ class AccessTest {
 
     @ParameterizedTest
     @EnumSource(Permission.class)
-    void aMethod_isForTheKindThatItsPermissionNames(Permission permission) {
-        String forNode = "NOT_PERMITTED M: not for alpha/node/3 (expected: an operator)";
-        String forOperator = "NOT_PERMITTED M: not for alpha/operator/admin (expected: a node)";
+    void aMethod_permitsOnlyTheDeclaredKindOfCaller(Permission permission) {
+        String forNode = "NOT_PERMITTED M: not permitted for alpha/node/3 (only an operator may call this method)";
+        String forOperator =
+                "NOT_PERMITTED M: not permitted for alpha/operator/admin (only a node may call this method)";
         boolean node =
                 switch (permission) {
                     case OPERATOR, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
@@ -52,15 +53,15 @@ class AccessTest {
     @ParameterizedTest
     @CsvSource({
         "NODE_ITSELF, 3, passes",
-        "NODE_ITSELF, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node of your certificate)'",
-        "NODE_ITSELF, 0, BAD_FIELD node_id: 0 (expected: 1..2147483647)",
-        "NODE_ITSELF, -3, BAD_FIELD node_id: -3 (expected: 1..2147483647)",
+        "NODE_ITSELF, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node id in your client certificate)'",
+        "NODE_ITSELF, 0, BAD_FIELD node_id: 0 (expected: 1 to 2147483647)",
+        "NODE_ITSELF, -3, BAD_FIELD node_id: -3 (expected: 1 to 2147483647)",
         "NODE_ITSELF_OR_OPERATOR, 3, passes",
-        "NODE_ITSELF_OR_OPERATOR, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node of your certificate)'",
-        "NODE_ITSELF_OR_OPERATOR, 0, BAD_FIELD node_id: 0 (expected: 1..2147483647)"
+        "NODE_ITSELF_OR_OPERATOR, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node id in your client certificate)'",
+        "NODE_ITSELF_OR_OPERATOR, 0, BAD_FIELD node_id: 0 (expected: 1 to 2147483647)"
     })
-    void aNode_isHeardAboutItselfOnly(Permission permission, int about, String outcome) {
-        assertThat(outcome(() -> Access.requireMayConcern(permission, NODE_3, "node_id", about)))
+    void aNode_mayActOnlyOnItself(Permission permission, int targetNode, String outcome) {
+        assertThat(outcome(() -> Access.requireMayActOn(permission, NODE_3, "node_id", targetNode)))
                 .isEqualTo(outcome);
     }
 
@@ -69,11 +70,11 @@ class AccessTest {
         "NODE_ITSELF_OR_OPERATOR, 3, passes",
         "NODE_ITSELF_OR_OPERATOR, 1, passes",
         "NODE_ITSELF_OR_OPERATOR, 2147483647, passes",
-        "NODE_ITSELF_OR_OPERATOR, 0, BAD_FIELD node_id: 0 (expected: 1..2147483647)",
-        "NODE_ITSELF, 3, NOT_PERMITTED node_id: 3 (expected: a node about itself; this is an operator's certificate)"
+        "NODE_ITSELF_OR_OPERATOR, 0, BAD_FIELD node_id: 0 (expected: 1 to 2147483647)",
+        "NODE_ITSELF, 3, 'NOT_PERMITTED node_id: 3 (only the node itself may make this request, not an operator)'"
     })
-    void anOperator_isHeardAboutAny_whereTheMethodIsForIt(Permission permission, int about, String outcome) {
-        assertThat(outcome(() -> Access.requireMayConcern(permission, OPERATOR, "node_id", about)))
+    void anOperator_mayActOnAnyNode_ifTheMethodPermitsOperators(Permission permission, int targetNode, String outcome) {
+        assertThat(outcome(() -> Access.requireMayActOn(permission, OPERATOR, "node_id", targetNode)))
                 .isEqualTo(outcome);
     }
 }

@@ -15,7 +15,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.RequiredCredentials;
 import io.rollcall.server.namespace.NamespaceName;
@@ -49,7 +49,7 @@ class MethodPermissionsTest {
     }
 
     @Test
-    void aMethodThatDeclaresNone_stopsTheConstruction() throws Exception {
+    void aMethodWithoutPermission_failsConstruction() throws Exception {
         FileDescriptor file = FileDescriptor.buildFrom(
                 FileDescriptorProto.newBuilder()
                         .setName("made-up.proto")
@@ -66,19 +66,23 @@ class MethodPermissionsTest {
 
         assertThatThrownBy(() -> new MethodPermissions(file.findServiceByName("S")))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("made.up.S.Forgotten does not say who may call it");
+                .hasMessageContaining("made.up.S.Forgotten declares no permission");
     }
 
-    /** A permission that speaks of a node, and a request that names none or two, or names it where nobody looks. */
+    /**
+     * Some permissions let a node act only on itself. The request message of such a method must identify the node by
+     * marking exactly one int32 field with the {@code (subject)} option. The request messages of all other methods must
+     * not use that option.
+     */
     @ParameterizedTest
     @CsvSource({
-        "NODE_ITSELF, 0, TYPE_INT32, 'has 0 fields with option (subject) (expected: one, an int32)'",
-        "NODE_ITSELF_OR_OPERATOR, 0, TYPE_INT32, 'has 0 fields with option (subject) (expected: one, an int32)'",
-        "NODE_ITSELF, 2, TYPE_INT32, 'has 2 fields with option (subject) (expected: one, an int32)'",
-        "NODE_ITSELF, 1, TYPE_INT64, 'has 1 fields with option (subject) (expected: one, an int32)'",
-        "ANY_NODE, 1, TYPE_INT32, 'has 1 fields with option (subject) (expected: none)'"
+        "NODE_ITSELF, 0, TYPE_INT32, 'has 0 field(s) with the subject option (expected: one int32 field)'",
+        "NODE_ITSELF_OR_OPERATOR, 0, TYPE_INT32, 'has 0 field(s) with the subject option (expected: one int32 field)'",
+        "NODE_ITSELF, 2, TYPE_INT32, 'has 2 field(s) with the subject option (expected: one int32 field)'",
+        "NODE_ITSELF, 1, TYPE_INT64, 'has 1 field(s) with the subject option (expected: one int32 field)'",
+        "ANY_NODE, 1, TYPE_INT32, 'has 1 field(s) with the subject option (expected: none)'"
     })
-    void aRequestThatDoesNotFitItsPermission_stopsTheConstruction(
+    void aRequestThatDoesNotMatchItsPermission_failsConstruction(
             Permission permission, int subjects, FieldDescriptorProto.Type type, String message) throws Exception {
         DescriptorProto.Builder request = DescriptorProto.newBuilder().setName("M");
         for (int number = 1; number <= 2; number++) {
@@ -106,7 +110,7 @@ class MethodPermissionsTest {
 
         assertThatThrownBy(() -> new MethodPermissions(file.findServiceByName("S")))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("made.up.S.Do is for " + permission + ": M " + message);
+                .hasMessage("made.up.S.Do has permission " + permission + ", but its request M " + message);
     }
 
     @Test
@@ -123,7 +127,7 @@ class MethodPermissionsTest {
     }
 
     @Test
-    void onlyHealth_needsNoToken_andTheMeshWhatItsNamespaceSays() {
+    void onlyHealthChecksNeedNoToken_andDiscoveryFollowsTheNamespaceSetting() {
         assertThat(List.of(
                         "grpc.health.v1.Health/Check",
                         "grpc.health.v1.Health/Watch",
@@ -141,11 +145,11 @@ class MethodPermissionsTest {
         assertThat(permissions.credentials(
                         method("envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources")))
                 .isEqualTo(permissions.credentials(MethodPermissions.TARGETS))
-                .isEqualTo(RequiredCredentials.OF_MESH);
+                .isEqualTo(RequiredCredentials.DISCOVERY);
     }
 
     @Test
-    void aRequestThatIsNoCall_isForThoseWhomItsPermissionNames() {
+    void aNonGrpcRequest_isCheckedAgainstItsPermission() {
         Caller operator = new Caller.OperatorCaller(new NamespaceName("alpha"), "admin");
         permissions.requireMayCall(MethodPermissions.TARGETS, operator);
         assertThatThrownBy(() -> permissions.requireMayCall("rollcall.v1.GatewayService/RegisterNode", operator))
@@ -153,22 +157,22 @@ class MethodPermissionsTest {
     }
 
     @Test
-    void aServiceNobodyThoughtOf_isFoundAtStart() {
+    void aServiceWithoutPermissions_isDetectedAtStartup() {
         assertThatCode(() -> permissions.requireAll(List.of(
                         new EchoService().bindService(),
                         new HealthStatusManager().getHealthService().bindService(),
                         ProtoReflectionServiceV1.newInstance().bindService())))
                 .doesNotThrowAnyException();
-        var stranger = io.grpc.ServerServiceDefinition.builder("stranger.Service")
+        var unknownService = io.grpc.ServerServiceDefinition.builder("unknown.Service")
                 .addMethod(
                         GatewayServiceGrpc.getHeartbeatMethod().toBuilder()
-                                .setFullMethodName("stranger.Service/Do")
+                                .setFullMethodName("unknown.Service/Do")
                                 .build(),
                         (io.grpc.ServerCallHandler<HeartbeatRequest, io.rollcall.v1.HeartbeatResponse>)
                                 (call, headers) -> new io.grpc.ServerCall.Listener<>() {})
                 .build();
-        assertThatThrownBy(() -> permissions.requireAll(List.of(stranger)))
+        assertThatThrownBy(() -> permissions.requireAll(List.of(unknownService)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("stranger.Service/Do");
+                .hasMessageContaining("unknown.Service/Do");
     }
 }

@@ -13,8 +13,8 @@ import io.grpc.Status;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
@@ -32,47 +32,40 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/**
- * What one namespace's open calls may hold.
- *
- * <p>Planted bugs: calls that count for ever when they complete, are cancelled or refused; replies that count for ever
- * when they are read, or have nobody to read them; bytes not counted; the only reply refused for its size; large lists
- * counted once, or for each part again; changes counted as reads; heartbeats' answers counted, or their streams not;
- * quotas that stay when they are replaced; services that hear no end of their calls.
- */
+/** Tests the rate limits and the quotas on a namespace's open calls. */
 class AdmissionInterceptorTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final int MOST_CALLS = 3;
-    private static final int MOST_CALL_BYTES = 5 * OpenCalls.CALL_BYTES;
-    private static final int MOST_UNREAD = 1_000;
-    private static final int READS = 10;
+    private static final int MAX_CALLS = 3;
+    private static final int MAX_CALL_BYTES = 5 * OpenCalls.CALL_BYTES;
+    private static final int MAX_BUFFERED_BYTES = 1_000;
+    private static final int READ_RATE = 10;
 
-    private static final int CHANGES = 1;
-    private static final int MOST_HEADER_BYTES = 1_024;
-    private static final Settings QUOTAS = TestSettings.INITIAL
-            .with(Setting.QUOTA_CALLS, MOST_CALLS)
-            .with(Setting.QUOTA_CALL_MEMORY, (long) MOST_CALL_BYTES)
-            .with(Setting.QUOTA_UNREAD, (long) MOST_UNREAD)
-            .with(Setting.QUOTA_CHANGES, CHANGES)
-            .with(Setting.QUOTA_READS, READS);
+    private static final int WRITE_RATE = 1;
+    private static final int MAX_HEADER_BYTES = 1_024;
+    private static final Settings QUOTAS = TestSettings.DEFAULTS
+            .with(Setting.QUOTA_CALLS, MAX_CALLS)
+            .with(Setting.QUOTA_CALL_MEMORY, (long) MAX_CALL_BYTES)
+            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES)
+            .with(Setting.QUOTA_WRITE_RATE, WRITE_RATE)
+            .with(Setting.QUOTA_READ_RATE, READ_RATE);
 
     private final TestTicker ticker = new TestTicker();
     private final NamespaceQuotas quotas = new NamespaceQuotas(Map.of(ALPHA, QUOTAS));
     private final AdmissionInterceptor admission =
-            new AdmissionInterceptor(new MethodTraffic(), quotas, ticker::nanos, new Random(1), MOST_HEADER_BYTES);
+            new AdmissionInterceptor(new MethodTraffic(), quotas, ticker::nanos, new Random(1), MAX_HEADER_BYTES);
     private final Context alpha = Context.ROOT.withValue(
             CurrentCall.KEY,
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "id", "address", "serial", "token"));
 
-    /** A call on its way, a list unless said otherwise: what the service says and hears, and what comes of it. */
+    /** A fake call that records the events that reach the service and the transport. By default, it calls GetNodes. */
     private final class TestCall extends ServerCall<Object, Object> {
         private final MethodDescriptor<?, ?> method;
         private ReadCost cost;
         private boolean isStalled;
-        private int asked;
-        private Metadata answered;
+        private int requested;
+        private Metadata responseHeaders;
         private final List<Object> sent = new ArrayList<>();
-        private final List<String> heard = new ArrayList<>();
+        private final List<String> events = new ArrayList<>();
         private final List<Status> closes = new ArrayList<>();
         private final ServerStreamTracer request = new InboundBuffering().newServerStreamTracer("list", new Metadata());
         private ServerCall<Object, Object> admitted;
@@ -90,39 +83,42 @@ class AdmissionInterceptorTest {
             return begin(new Metadata());
         }
 
-        TestCall begin(Metadata sent) {
+        TestCall begin(Metadata requestHeaders) {
             request.filterContext(alpha)
-                    .run(() -> listener = admission.interceptCall(this, sent, (call, headers) -> {
+                    .run(() -> listener = admission.interceptCall(this, requestHeaders, (call, headers) -> {
                         admitted = call;
                         cost = ReadCost.current();
-                        return new Service(heard);
+                        return new RecordingListener(events);
                     }));
             return this;
         }
 
-        TestCall answer(int bytes) {
+        TestCall reply(int bytes) {
             admitted.sendMessage(GetNodesResponse.newBuilder()
                     .addNodes(NodeInfo.newBuilder().setIpAddress("x".repeat(bytes)))
                     .build());
             return this;
         }
 
-        /** As the endpoint has it, where messages are made behind the interceptors. */
-        TestCall answerAsBytes(int count) {
+        /**
+         * Sends a reply of {@code count} bytes. The reply is already serialized, as it is when it reaches the
+         * interceptors in production.
+         */
+        TestCall replyWithBytes(int count) {
             admitted.sendMessage(new Bytes(count));
             return this;
         }
 
-        void clientHasIt() {
+        void complete() {
             listener.onComplete();
         }
 
-        void clientGoes() {
+        void cancel() {
             listener.onCancel();
         }
 
         boolean isRefused() {
-            return isRefused(Refusal.TOO_MUCH_UNREAD);
+            return isRefused(Refusal.RESPONSE_BUFFER_FULL);
         }
 
         boolean isRefused(Refusal reason) {
@@ -138,12 +134,12 @@ class AdmissionInterceptorTest {
 
         @Override
         public void request(int count) {
-            asked += count;
+            requested += count;
         }
 
         @Override
         public void sendHeaders(Metadata headers) {
-            answered = headers;
+            responseHeaders = headers;
         }
 
         @Override
@@ -168,36 +164,36 @@ class AdmissionInterceptorTest {
         }
     }
 
-    private static final class Service extends ServerCall.Listener<Object> {
-        private final List<String> heard;
+    private static final class RecordingListener extends ServerCall.Listener<Object> {
+        private final List<String> events;
 
-        Service(List<String> heard) {
-            this.heard = heard;
+        RecordingListener(List<String> events) {
+            this.events = events;
         }
 
         @Override
         public void onMessage(Object message) {
-            heard.add(message.toString());
+            events.add(message.toString());
         }
 
         @Override
         public void onReady() {
-            heard.add("ready");
+            events.add("ready");
         }
 
         @Override
         public void onHalfClose() {
-            heard.add("half close");
+            events.add("half close");
         }
 
         @Override
         public void onCancel() {
-            heard.add("cancel");
+            events.add("cancel");
         }
 
         @Override
         public void onComplete() {
-            heard.add("complete");
+            events.add("complete");
         }
     }
 
@@ -215,21 +211,21 @@ class AdmissionInterceptorTest {
     }
 
     @Test
-    void callsTooMany_areRefused_untilOneEnds_howeverItEnds() {
+    void callsOverTheQuota_areRefused_untilACallCompletesOrIsCanceled() {
         TestCall first = new TestCall().begin();
         TestCall second = new TestCall().begin();
         new TestCall().begin();
         assertTooManyCalls();
-        first.clientGoes();
+        first.cancel();
         new TestCall().begin();
-        second.answer(1).clientHasIt();
+        second.reply(1).complete();
         new TestCall().begin();
         assertTooManyCalls();
     }
 
     @Test
-    void aCallThatTheServiceRefuses_countsNoMore() {
-        for (int i = 0; i < 2 * MOST_CALLS; i++) {
+    void aCallRefusedByTheService_releasesItsQuota() {
+        for (int i = 0; i < 2 * MAX_CALLS; i++) {
             assertThatThrownBy(() ->
                             alpha.run(() -> admission.interceptCall(new TestCall(), new Metadata(), (call, headers) -> {
                                 throw Refusal.BAD_FIELD.because("no");
@@ -240,41 +236,41 @@ class AdmissionInterceptorTest {
     }
 
     @Test
-    void repliesThatNobodyReads_areBounded() {
-        TestCall first = new TestCall().begin().answer(600);
-        TestCall second = new TestCall().begin().answer(600);
+    void unreadReplies_areBounded() {
+        TestCall first = new TestCall().begin().reply(600);
+        TestCall second = new TestCall().begin().reply(600);
         assertThat(first.sent).hasSize(1);
         assertThat(second.sent).isEmpty();
         assertThat(second.isRefused()).isTrue();
-        first.clientHasIt();
-        assertThat(new TestCall().begin().answer(600).sent).hasSize(1);
+        first.complete();
+        assertThat(new TestCall().begin().reply(600).sent).hasSize(1);
     }
 
     @Test
-    void repliesThatComeAsBytes_countAsWell() {
-        new TestCall().begin().answerAsBytes(600);
-        assertThat(new TestCall().begin().answerAsBytes(600).isRefused()).isTrue();
+    void serializedReplies_areCounted() {
+        new TestCall().begin().replyWithBytes(600);
+        assertThat(new TestCall().begin().replyWithBytes(600).isRefused()).isTrue();
     }
 
     @Test
-    void aReplyLargerThanAll_isSent_whileItIsTheOnlyOne() {
-        TestCall large = new TestCall().begin().answer(5_000);
+    void aReplyLargerThanTheQuota_isSent_ifNothingElseIsBuffered() {
+        TestCall large = new TestCall().begin().reply(5_000);
         assertThat(large.sent).hasSize(1);
-        assertThat(new TestCall().begin().answer(1).isRefused()).isTrue();
+        assertThat(new TestCall().begin().reply(1).isRefused()).isTrue();
     }
 
     @Test
-    void aReplyWhoseClientHasGone_holdsNothing() {
-        TestCall gone = new TestCall().begin();
-        gone.clientGoes();
-        gone.answer(900);
-        assertThat(new TestCall().begin().answer(900).sent).hasSize(1);
+    void aReplyToACanceledCall_holdsNoQuota() {
+        TestCall canceled = new TestCall().begin();
+        canceled.cancel();
+        canceled.reply(900);
+        assertThat(new TestCall().begin().reply(900).sent).hasSize(1);
     }
 
     @Test
-    void requestsWithoutAnEnd_areBounded_untilTheyAreWhole() {
+    void incompleteRequests_countUntilTheyAreComplete() {
         TestCall first = new TestCall().begin();
-        first.request.inboundWireSize(MOST_UNREAD);
+        first.request.inboundWireSize(MAX_BUFFERED_BYTES);
         first.request.inboundWireSize(200);
         TestCall second = new TestCall().begin();
         second.request.inboundWireSize(1_100);
@@ -287,49 +283,52 @@ class AdmissionInterceptorTest {
     }
 
     @Test
-    void whatBecomesOfACall_itsServiceHears() {
+    void listenerEvents_areForwardedToTheService() {
         TestCall completed = new TestCall().begin();
         completed.listener.onReady();
         completed.listener.onMessage("request");
         completed.listener.onHalfClose();
-        completed.clientHasIt();
-        assertThat(completed.heard).containsExactly("ready", "request", "half close", "complete");
-        TestCall cancelled = new TestCall().begin();
-        cancelled.clientGoes();
-        assertThat(cancelled.heard).containsExactly("cancel");
+        completed.complete();
+        assertThat(completed.events).containsExactly("ready", "request", "half close", "complete");
+        TestCall canceled = new TestCall().begin();
+        canceled.cancel();
+        assertThat(canceled.events).containsExactly("cancel");
     }
 
     @Test
-    void whatAServiceAsksOfItsCall_itsTransportHears() {
+    void callOperations_areForwardedToTheTransport() {
         Metadata headers = new Metadata();
         TestCall call = new TestCall().begin();
         call.admitted.request(2);
         call.admitted.sendHeaders(headers);
         call.admitted.close(Status.CANCELLED, new Metadata());
-        assertThat(call.asked).isEqualTo(2);
-        assertThat(call.answered).isSameAs(headers);
+        assertThat(call.requested).isEqualTo(2);
+        assertThat(call.responseHeaders).isSameAs(headers);
         assertThat(call.closes).containsExactly(Status.CANCELLED);
     }
 
     @Test
-    void aStreamsRequests_countNoMore_whenEachIsWhole() {
+    void aStreamedRequest_releasesItsQuota_whenComplete() {
         TestCall stream = new TestCall(GatewayServiceGrpc.getKeepAliveMethod()).begin();
         stream.request.inboundWireSize(1_100);
-        assertThat(new TestCall().begin().answer(1).isRefused()).isTrue();
+        assertThat(new TestCall().begin().reply(1).isRefused()).isTrue();
         stream.request.inboundMessageRead(0, 1_100, 1_100);
-        assertThat(new TestCall().begin().answer(900).sent).hasSize(1);
+        assertThat(new TestCall().begin().reply(900).sent).hasSize(1);
     }
 
-    /** gRPC keeps the one request of a call until the caller has said that no other comes. */
+    /**
+     * gRPC keeps the complete request of a unary call in memory until the client half-closes, so the request must count
+     * against the buffer quota until then.
+     */
     @Test
-    void aRequestThatIsWhole_butNotSaidToBeTheLast_countsAsWhatItIsInMemory() {
-        int large = MOST_UNREAD / InboundBuffering.IN_MEMORY + 10;
+    void aCompleteUnaryRequest_countsAtItsInMemorySize_beforeTheHalfClose() {
+        int large = MAX_BUFFERED_BYTES / InboundBuffering.MEMORY_EXPANSION_FACTOR + 10;
         TestCall first = new TestCall().begin();
         first.request.inboundMessageRead(0, large, large);
         TestCall second = new TestCall().begin();
         second.request.inboundMessageRead(0, large, large);
         assertThat(second.isRefused(Refusal.REQUEST_BUFFER_FULL)).isTrue();
-        first.clientGoes();
+        first.cancel();
         first.request.streamClosed(Status.CANCELLED);
         TestCall third = new TestCall().begin();
         third.request.inboundMessageRead(0, large, large);
@@ -337,7 +336,7 @@ class AdmissionInterceptorTest {
     }
 
     @Test
-    void whatWasBuffered_isForgotten_withItsCall() {
+    void bufferedBytes_areReleased_whenTheCallCloses() {
         TestCall first = new TestCall().begin();
         first.request.inboundWireSize(1_200);
         first.request.streamClosed(Status.CANCELLED);
@@ -347,8 +346,8 @@ class AdmissionInterceptorTest {
     }
 
     @Test
-    void smallRequests_areNotWorthCounting() {
-        TestCall reply = new TestCall().begin().answer(MOST_UNREAD - 100);
+    void smallRequests_areNotCounted() {
+        TestCall reply = new TestCall().begin().reply(MAX_BUFFERED_BYTES - 100);
         TestCall small = new TestCall().begin();
         small.request.inboundWireSize(InboundBuffering.SMALL_BYTES);
         assertThat(small.closes).isEmpty();
@@ -356,42 +355,46 @@ class AdmissionInterceptorTest {
     }
 
     @Test
-    void aWholeRequest_isSmall_upToTheLastByte() {
-        new TestCall().begin().answer(MOST_UNREAD - 100);
+    void aCompleteRequest_isCounted_onlyAboveTheThreshold() {
+        new TestCall().begin().reply(MAX_BUFFERED_BYTES - 100);
         TestCall small = new TestCall().begin();
-        small.request.inboundMessageRead(0, InboundBuffering.SMALL_WHOLE_BYTES, InboundBuffering.SMALL_WHOLE_BYTES);
+        small.request.inboundMessageRead(
+                0, InboundBuffering.SMALL_COMPLETE_BYTES, InboundBuffering.SMALL_COMPLETE_BYTES);
         assertThat(small.closes).isEmpty();
         TestCall large = new TestCall().begin();
         large.request.inboundMessageRead(
-                0, InboundBuffering.SMALL_WHOLE_BYTES + 1, InboundBuffering.SMALL_WHOLE_BYTES + 1);
+                0, InboundBuffering.SMALL_COMPLETE_BYTES + 1, InboundBuffering.SMALL_COMPLETE_BYTES + 1);
         assertThat(large.isRefused(Refusal.REQUEST_BUFFER_FULL)).isTrue();
     }
 
     @Test
-    void aHeartbeatsAnswer_isWithinTheCostOfItsCall() {
-        TestCall beat =
-                new TestCall(GatewayServiceGrpc.getHeartbeatMethod()).begin().answerAsBytes(900);
-        assertThat(beat.sent).hasSize(1);
-        assertThat(new TestCall().begin().answer(900).sent).hasSize(1);
+    void aHeartbeatReply_isCoveredByTheFixedCallCost() {
+        TestCall heartbeat =
+                new TestCall(GatewayServiceGrpc.getHeartbeatMethod()).begin().replyWithBytes(900);
+        assertThat(heartbeat.sent).hasSize(1);
+        assertThat(new TestCall().begin().reply(900).sent).hasSize(1);
     }
 
-    /** Of heartbeats, which no rate counts, and of another kind. */
+    /**
+     * Verifies that queued messages count against the buffer quota on both kinds of stream: KeepAlive, which is not
+     * rate limited, and WatchNodes, which is rate limited.
+     */
     @Test
-    void whatWaitsInAStream_counts_untilItsClientIsReady() {
+    void queuedStreamMessages_count_untilTheStreamIsReady() {
         for (MethodDescriptor<?, ?> method :
                 List.of(GatewayServiceGrpc.getKeepAliveMethod(), GatewayServiceGrpc.getWatchNodesMethod())) {
             TestCall stream = new TestCall(method).begin();
             stream.isStalled = true;
-            stream.answerAsBytes(CountedStream.SMALL_BYTES);
-            TestCall early = new TestCall().begin().answer(900);
+            stream.replyWithBytes(CountedStream.SMALL_BYTES);
+            TestCall early = new TestCall().begin().reply(900);
             assertThat(early.isRefused()).as(method.getFullMethodName()).isTrue();
-            early.clientGoes();
+            early.cancel();
             stream.isStalled = false;
             stream.listener.onReady();
-            TestCall late = new TestCall().begin().answer(900);
+            TestCall late = new TestCall().begin().reply(900);
             assertThat(late.sent).as(method.getFullMethodName()).hasSize(1);
-            late.clientHasIt();
-            stream.clientGoes();
+            late.complete();
+            stream.cancel();
         }
     }
 
@@ -403,27 +406,27 @@ class AdmissionInterceptorTest {
 
     @Test
     void headersCount_forAsLongAsTheirCallIsOpen() {
-        assertThatThrownBy(() -> new TestCall().begin(headers(MOST_CALL_BYTES)))
+        assertThatThrownBy(() -> new TestCall().begin(headers(MAX_CALL_BYTES)))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> {
                     assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY);
                     assertThat(refused.retryAfter()).isPositive();
                 });
-        TestCall large = new TestCall().begin(headers(MOST_CALL_BYTES - 2 * OpenCalls.CALL_BYTES));
+        TestCall large = new TestCall().begin(headers(MAX_CALL_BYTES - 2 * OpenCalls.CALL_BYTES));
         assertThatThrownBy(() -> new TestCall().begin())
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));
-        large.clientGoes();
+        large.cancel();
         new TestCall().begin();
     }
 
     @Test
-    void oneReadIsPaidWhenAdmitted_theOthersAreCharged() {
+    void aRead_isChargedOneTokenOnAdmission_andTheRestLater() {
         TestCall call = new TestCall().begin();
-        for (int read = 1; read < NamespaceRates.BURST_SECONDS * READS; read++) {
-            call.cost.lookedAt(ReadCost.NODES_OF_ONE_READ);
+        for (int read = 1; read < NamespaceRateLimiter.BURST_SECONDS * READ_RATE; read++) {
+            call.cost.chargeNodes(ReadCost.NODES_PER_READ);
         }
-        call.clientHasIt();
-        new TestCall().begin().clientHasIt();
+        call.complete();
+        new TestCall().begin().complete();
         assertRateExceeded();
     }
 
@@ -433,45 +436,53 @@ class AdmissionInterceptorTest {
                         .isEqualTo(Refusal.RATE_EXCEEDED));
     }
 
-    private void change() {
-        new TestCall(GatewayServiceGrpc.getRemoveNodeMethod()).begin().clientHasIt();
+    private void write() {
+        new TestCall(GatewayServiceGrpc.getRemoveNodeMethod()).begin().complete();
     }
 
     @Test
-    void changes_haveARateOfTheirOwn_andComeAgainWithTime() {
-        for (int i = 0; i < NamespaceRates.BURST_SECONDS * CHANGES; i++) {
-            change();
+    void writes_haveASeparateRateLimit_thatRefillsOverTime() {
+        for (int i = 0; i < NamespaceRateLimiter.BURST_SECONDS * WRITE_RATE; i++) {
+            write();
         }
-        assertThatThrownBy(this::change).isInstanceOf(RefusedException.class).hasMessageStartingWith("changes:");
-        new TestCall().begin().clientHasIt();
+        assertThatThrownBy(this::write)
+                .isInstanceOf(RefusedException.class)
+                .hasMessageStartingWith("this namespace exceeded its write rate limit");
+        new TestCall().begin().complete();
         ticker.advance(Duration.ofSeconds(1));
-        change();
-        assertThatThrownBy(this::change).isInstanceOf(RefusedException.class);
+        write();
+        assertThatThrownBy(this::write).isInstanceOf(RefusedException.class);
     }
 
     @Test
-    void heartbeats_areCountedByNoRate() {
-        for (int i = 0; i < 2 * NamespaceRates.BURST_SECONDS * READS; i++) {
-            new TestCall(GatewayServiceGrpc.getHeartbeatMethod()).begin().clientHasIt();
+    void heartbeats_areNotRateLimited() {
+        for (int i = 0; i < 2 * NamespaceRateLimiter.BURST_SECONDS * READ_RATE; i++) {
+            new TestCall(GatewayServiceGrpc.getHeartbeatMethod()).begin().complete();
         }
         new TestCall().begin();
     }
 
     @Test
-    void quotasThatAreReplaced_holdFromTheNextCallOn() {
-        new TestCall().begin().cost.lookedAt(NamespaceRates.BURST_SECONDS * READS * ReadCost.NODES_OF_ONE_READ);
+    void updatedQuotas_applyToTheNextCall() {
+        new TestCall()
+                .begin()
+                .cost
+                .chargeNodes(NamespaceRateLimiter.BURST_SECONDS * READ_RATE * ReadCost.NODES_PER_READ);
         assertRateExceeded();
-        quotas.replace(Map.of(ALPHA, QUOTAS.with(Setting.QUOTA_READS, READS + 1)));
+        quotas.replace(Map.of(ALPHA, QUOTAS.with(Setting.QUOTA_READ_RATE, READ_RATE + 1)));
         new TestCall().begin();
     }
 
-    /** Ten small lists a second, or one of 640 KiB. */
+    /**
+     * Verifies that every 64 KiB of a reply counts as one read against the read rate limit, so that a single large
+     * reply can exhaust the limit.
+     */
     @Test
     void aLargeList_countsAsManyReads() {
         new TestCall()
                 .begin()
-                .answer(NamespaceRates.BURST_SECONDS * READS * ReadCost.BYTES_OF_ONE_READ)
-                .clientHasIt();
+                .reply(NamespaceRateLimiter.BURST_SECONDS * READ_RATE * ReadCost.BYTES_PER_READ)
+                .complete();
         assertThatThrownBy(() -> new TestCall().begin())
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.RATE_EXCEEDED));

@@ -11,30 +11,25 @@ import io.grpc.Status;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a stream's messages hold until they have left.
- *
- * <p>Planted bugs: messages of streams not counted; counted for ever though they left; forgotten though one waits;
- * counted after the stream's end; gRPC's own threshold of 32 KiB; small messages counted, or large ones not.
- */
+/** Tests how a stream's queued messages count against the quotas. */
 class CountedStreamTest {
-    private static final int MOST_UNREAD = 10_000;
-    private static final Settings QUOTAS = TestSettings.INITIAL
+    private static final int MAX_BUFFERED_BYTES = 10_000;
+    private static final Settings QUOTAS = TestSettings.DEFAULTS
             .with(Setting.QUOTA_CALLS, 10)
             .with(Setting.QUOTA_CALL_MEMORY, 1L << 20)
-            .with(Setting.QUOTA_UNREAD, (long) MOST_UNREAD);
+            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES);
 
     private final OpenCalls calls = new OpenCalls();
 
-    /** A stream's transport: what waits there until the client reads. */
+    /** A fake transport that queues messages while the client is stalled. */
     private static final class Transport extends ServerCall<Object, Object> {
         private final List<Status> closes = new ArrayList<>();
         private int sent;
@@ -81,7 +76,7 @@ class CountedStreamTest {
         boolean isRefused() {
             return closes.stream()
                     .anyMatch(status -> status.getCause() instanceof RefusedException refused
-                            && refused.refusal() == Refusal.TOO_MUCH_UNREAD);
+                            && refused.refusal() == Refusal.RESPONSE_BUFFER_FULL);
         }
     }
 
@@ -91,126 +86,137 @@ class CountedStreamTest {
         }
     }
 
-    private CountedStream<Object, Object> over(Transport transport) {
+    private CountedStream<Object, Object> streamOn(Transport transport) {
         return CountedStream.of(transport, 0, calls, QUOTAS);
     }
 
-    /** The whole of the quota is free. */
+    /** Asserts that the entire buffer quota is available. */
     private void assertNothingHeld() {
         Transport probe = new Transport();
-        CountedStream<Object, Object> stream = over(probe);
+        CountedStream<Object, Object> stream = streamOn(probe);
         stream.sendMessage(new Bytes(CountedStream.SMALL_BYTES));
-        stream.sendMessage(new Bytes(MOST_UNREAD - CountedStream.SMALL_BYTES - 10));
+        stream.sendMessage(new Bytes(MAX_BUFFERED_BYTES - CountedStream.SMALL_BYTES - 10));
         assertThat(probe.isRefused()).isFalse();
-        stream.ended();
+        stream.onClosed();
     }
 
     @Test
-    void aStream_isReadyOnlyWhileNothingWaits() {
+    void aStream_isReadyOnlyWhileNothingIsQueued() {
         Transport transport = new Transport();
-        over(transport);
+        streamOn(transport);
         assertThat(transport.threshold).isEqualTo(1);
     }
 
-    /** Planted bug: the threshold of other streams, by which each answer was flushed alone. */
+    /**
+     * Unlike other streams, a heartbeat stream stays ready while a few bytes are queued, so that several replies can be
+     * flushed together.
+     */
     @Test
-    void aStreamOfHeartbeats_isReady_whileItsCostCoversWhatWaits() {
+    void aHeartbeatStream_isReady_whileItsQueueIsSmall() {
         Transport transport = new Transport();
         CountedStream.ofHeartbeats(transport, 0, calls, QUOTAS);
         assertThat(transport.threshold).isEqualTo(CountedStream.SMALL_BYTES);
     }
 
     @Test
-    void whatWaits_counts_andWhoComesThen_isRefused() {
+    void queuedMessages_count_andAStreamOverTheQuotaIsRefused() {
         Transport first = new Transport();
-        over(first).sendMessage(new Bytes(6_000));
+        streamOn(first).sendMessage(new Bytes(6_000));
         Transport second = new Transport();
-        over(second).sendMessage(new Bytes(6_000));
+        streamOn(second).sendMessage(new Bytes(6_000));
         assertThat(first.closes).isEmpty();
         assertThat(second.sent).isZero();
         assertThat(second.isRefused()).isTrue();
     }
 
     @Test
-    void whatHasLeft_countsNoMore_whetherToldOrAsked() {
-        Transport told = new Transport();
-        CountedStream<Object, Object> stream = over(told);
+    void deliveredMessages_areReleased_onTheReadyCallbackOrTheNextSend() {
+        Transport notified = new Transport();
+        CountedStream<Object, Object> stream = streamOn(notified);
         stream.sendMessage(new Bytes(6_000));
-        told.isStalled = false;
-        stream.ready();
-        Transport asked = new Transport();
-        asked.isStalled = false;
-        CountedStream<Object, Object> another = over(asked);
+        notified.isStalled = false;
+        stream.onTransportReady();
+        Transport polled = new Transport();
+        polled.isStalled = false;
+        CountedStream<Object, Object> another = streamOn(polled);
         for (int i = 0; i < 5; i++) {
             another.sendMessage(new Bytes(6_000));
         }
-        assertThat(asked.sent).isEqualTo(5);
-        another.ready();
+        assertThat(polled.sent).isEqualTo(5);
+        another.onTransportReady();
         assertNothingHeld();
     }
 
-    /** A call back that was under way while the next message was sent. */
+    /**
+     * Simulates an onReady callback that gRPC scheduled before the latest message was queued. That message has not been
+     * sent yet, so it must still count against the quota after the callback.
+     */
     @Test
-    void aStaleCallBack_forgetsNothingThatWaits() {
+    void aStaleReadyCallback_doesNotReleaseQueuedMessages() {
         Transport stalled = new Transport();
-        CountedStream<Object, Object> stream = over(stalled);
+        CountedStream<Object, Object> stream = streamOn(stalled);
         stream.sendMessage(new Bytes(6_000));
-        stream.ready();
+        stream.onTransportReady();
         Transport second = new Transport();
-        over(second).sendMessage(new Bytes(6_000));
+        streamOn(second).sendMessage(new Bytes(6_000));
         assertThat(second.isRefused()).isTrue();
     }
 
     @Test
-    void smallMessages_areWithinTheCostOfTheirCall_untilTheyAreMany() {
-        over(new Transport()).sendMessage(new Bytes(MOST_UNREAD - 100));
-        Transport beats = new Transport();
-        CountedStream<Object, Object> stream = over(beats);
+    void smallMessages_areNotCounted_untilTheyAccumulate() {
+        streamOn(new Transport()).sendMessage(new Bytes(MAX_BUFFERED_BYTES - 100));
+        Transport heartbeats = new Transport();
+        CountedStream<Object, Object> stream = streamOn(heartbeats);
         for (int i = 0; i < 10; i++) {
             stream.sendMessage(new Bytes(60));
         }
-        assertThat(beats.closes).isEmpty();
+        assertThat(heartbeats.closes).isEmpty();
         for (int i = 0; i < 10; i++) {
             stream.sendMessage(new Bytes(60));
         }
-        assertThat(beats.isRefused()).isTrue();
+        assertThat(heartbeats.isRefused()).isTrue();
     }
 
-    /** With the five bytes that gRPC puts before a message. */
+    /**
+     * A message counts against the buffer quota only if its size, including gRPC's five-byte prefix, exceeds
+     * {@code SMALL_BYTES}. The largest payload that does not count is therefore five bytes smaller than that threshold.
+     */
     @Test
-    void aMessage_isSmall_upToTheLastByte() {
-        over(new Transport()).sendMessage(new Bytes(MOST_UNREAD - 100));
+    void aMessage_isCounted_onlyAboveTheThreshold() {
+        streamOn(new Transport()).sendMessage(new Bytes(MAX_BUFFERED_BYTES - 100));
         Transport small = new Transport();
-        over(small).sendMessage(new Bytes(CountedStream.SMALL_BYTES - 5));
+        streamOn(small).sendMessage(new Bytes(CountedStream.SMALL_BYTES - 5));
         assertThat(small.closes).isEmpty();
         Transport large = new Transport();
-        over(large).sendMessage(new Bytes(CountedStream.SMALL_BYTES - 4));
+        streamOn(large).sendMessage(new Bytes(CountedStream.SMALL_BYTES - 4));
         assertThat(large.isRefused()).isTrue();
     }
 
     @Test
-    void whatWaits_isForgotten_withTheStream_andWhatComesAfterIt_too() {
-        CountedStream<Object, Object> stream = over(new Transport());
+    void aClosedStream_releasesItsQuota_andDoesNotCountLaterMessages() {
+        CountedStream<Object, Object> stream = streamOn(new Transport());
         stream.sendMessage(new Bytes(6_000));
-        stream.ended();
+        stream.onClosed();
         stream.sendMessage(new Bytes(9_000));
         assertNothingHeld();
     }
 
     @Test
-    void whatAServiceKeeps_counts_untilItKeepsLess_orTheStreamIsOver() {
-        CountedStream<Object, Object> stream = over(new Transport());
-        long fixed = calls.use().heldBytes();
-        stream.keep(3_000);
-        stream.keep(2_000);
-        assertThat(calls.use().heldBytes()).isEqualTo(fixed + 2_000);
+    void retainedMemory_counts_untilItIsReducedOrTheStreamCloses() {
+        CountedStream<Object, Object> stream = streamOn(new Transport());
+        long fixed = calls.usage().heldBytes();
+        stream.setRetainedBytes(3_000);
+        stream.setRetainedBytes(2_000);
+        assertThat(calls.usage().heldBytes()).isEqualTo(fixed + 2_000);
         long tooMuch = QUOTAS.get(Setting.QUOTA_CALL_MEMORY);
-        assertThatThrownBy(() -> stream.keep(tooMuch))
+        assertThatThrownBy(() -> stream.setRetainedBytes(tooMuch))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));
-        assertThat(calls.use().heldBytes()).as("as before").isEqualTo(fixed + 2_000);
-        stream.ended();
-        stream.keep(1_000);
-        assertThat(calls.use().heldBytes()).isZero();
+        assertThat(calls.usage().heldBytes())
+                .as("retained bytes after the refusal")
+                .isEqualTo(fixed + 2_000);
+        stream.onClosed();
+        stream.setRetainedBytes(1_000);
+        assertThat(calls.usage().heldBytes()).isZero();
     }
 }

@@ -10,8 +10,8 @@ import io.grpc.ServerCall;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.reflection.v1.ExtensionRequest;
 import io.grpc.reflection.v1.ServerReflectionRequest;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,25 +19,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * What the streams of health and reflection may be made to keep.
- *
- * <p>Planted bugs: names of any length; names within messages not looked at; unknown fields kept.
- */
+/** Tests that a client cannot make health and reflection streams retain large requests. */
 class StandardServicesInterceptorTest {
-    private static final String LONGEST = "x".repeat(StandardServicesInterceptor.LONGEST_NAME);
+    private static final String MAX_LENGTH_NAME = "x".repeat(StandardServicesInterceptor.MAX_NAME_LENGTH);
 
-    private static @Nullable Message passed(Message request) {
-        AtomicReference<Message> heard = new AtomicReference<>();
+    private static @Nullable Message intercept(Message request) {
+        AtomicReference<Message> received = new AtomicReference<>();
         ServerCall.Listener<Message> listener = new StandardServicesInterceptor()
                 .interceptCall(null, new Metadata(), (call, headers) -> new ServerCall.Listener<Message>() {
                     @Override
                     public void onMessage(Message message) {
-                        heard.set(message);
+                        received.set(message);
                     }
                 });
         listener.onMessage(request);
-        return heard.get();
+        return received.get();
     }
 
     private static ServerReflectionRequest.Builder reflection() {
@@ -61,24 +57,24 @@ class StandardServicesInterceptorTest {
                 reflection().setFileContainingExtension(extension(name)).build());
     }
 
-    static Stream<Message> withLongestNames() {
-        return named(LONGEST);
+    static Stream<Message> withMaxLengthNames() {
+        return named(MAX_LENGTH_NAME);
     }
 
-    static Stream<Message> withLongerNames() {
-        return named(LONGEST + "x");
-    }
-
-    @ParameterizedTest
-    @MethodSource("withLongestNames")
-    void requestsWithNames_passAsTheyAre(Message request) {
-        assertThat(passed(request)).isEqualTo(request);
+    static Stream<Message> withOverlongNames() {
+        return named(MAX_LENGTH_NAME + "x");
     }
 
     @ParameterizedTest
-    @MethodSource("withLongerNames")
-    void longerNames_areRefused_namingTheField(Message request) {
-        assertThatThrownBy(() -> passed(request))
+    @MethodSource("withMaxLengthNames")
+    void requestsWithValidNames_areUnchanged(Message request) {
+        assertThat(intercept(request)).isEqualTo(request);
+    }
+
+    @ParameterizedTest
+    @MethodSource("withOverlongNames")
+    void overlongNames_areRefused_namingTheField(Message request) {
+        assertThatThrownBy(() -> intercept(request))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.BAD_FIELD))
                 .hasMessageMatching(
@@ -87,12 +83,12 @@ class StandardServicesInterceptorTest {
     }
 
     @Test
-    void fieldsThatNobodyKnows_areLeftOut_alsoWithinMessages() {
+    void unknownFields_areDropped_includingInNestedMessages() {
         UnknownFieldSet unknown = UnknownFieldSet.newBuilder()
                 .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
                 .build();
         ExtensionRequest inner = extension("x");
-        assertThat(passed(reflection()
+        assertThat(intercept(reflection()
                         .setFileContainingExtension(
                                 inner.toBuilder().setUnknownFields(unknown).build())
                         .setUnknownFields(unknown)

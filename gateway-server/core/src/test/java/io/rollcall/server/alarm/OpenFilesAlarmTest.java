@@ -9,52 +9,55 @@ import java.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Planted bug: never over. */
 class OpenFilesAlarmTest {
-    private static final int MOST = 100;
-    private static final IOException RAN_OUT = new FileSystemException("gateway.yaml", null, "Too many open files");
+    private static final int LIMIT = 100;
+    private static final IOException TOO_MANY_OPEN_FILES =
+            new FileSystemException("gateway.yaml", null, "Too many open files");
 
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), whose -> {});
-    private final AtomicLong open = new AtomicLong(MOST);
-    private final OpenFilesAlarm alarm = new OpenFilesAlarm(alarms, open::get, MOST);
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final AtomicLong open = new AtomicLong(LIMIT);
+    private final OpenFilesAlarm alarm = new OpenFilesAlarm(alarms, open::get, LIMIT);
 
-    private void look(int times) {
+    private void check(int times) {
         for (int i = 0; i < times; i++) {
-            alarm.look();
+            alarm.check();
         }
     }
 
     @Test
-    void howeverOften_itIsOneAlarm_untilThereIsRoomForAWhile() {
+    void repeatedFailures_raiseOneAlarm_untilDescriptorsStayFree() {
         for (int i = 0; i < 5; i++) {
-            assertThat(OpenFilesAlarm.raiseIfRanOut(alarms, new IllegalArgumentException("bad", RAN_OUT)))
+            assertThat(OpenFilesAlarm.raiseIfExhausted(
+                            alarms, new IllegalArgumentException("bad", TOO_MANY_OPEN_FILES)))
                     .isTrue();
         }
         assertThat(alarms.all()).hasSize(1);
-        open.set(MOST - OpenFilesAlarm.ROOM + 1);
-        look(10);
-        assertThat(alarms.all()).as("nearly full").hasSize(1);
-        open.set(MOST - OpenFilesAlarm.ROOM);
-        look(OpenFilesAlarm.LOOKS - 1);
+        open.set(LIMIT - OpenFilesAlarm.MIN_FREE_DESCRIPTORS + 1);
+        check(10);
+        assertThat(alarms.all()).as("too few descriptors are free").hasSize(1);
+        open.set(LIMIT - OpenFilesAlarm.MIN_FREE_DESCRIPTORS);
+        check(OpenFilesAlarm.CHECKS_TO_CLEAR - 1);
         assertThat(alarms.all()).hasSize(1);
-        open.set(MOST);
-        look(1);
+        open.set(LIMIT);
+        check(1);
         open.set(0);
-        look(OpenFilesAlarm.LOOKS - 1);
-        assertThat(alarms.all()).as("full once more meanwhile").hasSize(1);
-        look(1);
+        check(OpenFilesAlarm.CHECKS_TO_CLEAR - 1);
+        assertThat(alarms.all())
+                .as("running out of descriptors again resets the count of healthy checks")
+                .hasSize(1);
+        check(1);
         assertThat(alarms.all()).isEmpty();
     }
 
     @Test
-    void anythingElse_isNot() {
-        assertThat(OpenFilesAlarm.raiseIfRanOut(alarms, new NoSuchFileException("gateway.yaml")))
+    void otherFailures_raiseNoAlarm() {
+        assertThat(OpenFilesAlarm.raiseIfExhausted(alarms, new NoSuchFileException("gateway.yaml")))
                 .isFalse();
-        assertThat(OpenFilesAlarm.raiseIfRanOut(alarms, new IOException("Permission denied")))
+        assertThat(OpenFilesAlarm.raiseIfExhausted(alarms, new IOException("Permission denied")))
                 .isFalse();
-        assertThat(OpenFilesAlarm.raiseIfSaid(alarms, new IllegalStateException()))
+        assertThat(OpenFilesAlarm.raiseIfReportedBy(alarms, new IllegalStateException()))
                 .isFalse();
-        look(1);
+        check(1);
         assertThat(alarms.all()).isEmpty();
     }
 }

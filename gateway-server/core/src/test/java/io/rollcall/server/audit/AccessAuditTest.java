@@ -4,31 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.identity.HandshakeFailure;
 import io.rollcall.server.identity.HandshakeFailure.Reason;
-import io.rollcall.server.identity.ShownCertificate;
+import io.rollcall.server.identity.PresentedCertificate;
 import io.rollcall.server.namespace.NamespaceName;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who comes in and who is turned away, as lines and as sums. */
+/** Tests the audit lines and summaries for accepted and refused access. */
 class AccessAuditTest extends AuditTrailFixture {
-    private AccessAudit record;
+    private AccessAudit audit;
 
     @BeforeEach
-    void begin() {
-        record = new AccessAudit(trail, limiter, clock);
+    void setUp() {
+        audit = new AccessAudit(trail, limiter, clock);
     }
 
     @Test
-    void aStranger_isKnownByItsAddressAlone() throws Exception {
+    void anUnauthenticatedClient_isIdentifiedOnlyByItsAddress() throws Exception {
         Attributes connection = Attributes.newBuilder()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, new InetSocketAddress("::1", 4711))
                 .build();
-        record.refused(connection, "a/b", Refusal.CERTIFICATE_REQUIRED.because("expected a certificate"));
+        audit.onRefused(connection, "a/b", Refusal.CERTIFICATE_REQUIRED.because("expected a certificate"));
         trail.flush();
         assertThat(directory.all()).element(1).satisfies(line -> {
             assertThat(line.get("event").asText()).isEqualTo("refusal");
@@ -42,31 +42,31 @@ class AccessAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void aFloodOfRefusals_fillsNoDisk_andEachIsCounted() throws Exception {
+    void aFloodOfRefusals_isSummarized_andFullyCounted() throws Exception {
         for (int i = 0; i < 5_000; i++) {
-            record.refused(Attributes.EMPTY, "a/b", Refusal.METHOD_UNKNOWN.because("no such method"));
+            audit.onRefused(Attributes.EMPTY, "a/b", Refusal.METHOD_UNKNOWN.because("no such method"));
         }
         ticker.advance(Duration.ofSeconds(1));
         trail.flush();
         trail.flush();
         assertThat(directory.events()).hasSize(12).endsWith("refusal", "summed-up");
-        assertThat(directory.all().get(11).get("more").asInt()).isEqualTo(4_990);
-        assertThat(record.count(Refusal.METHOD_UNKNOWN)).isEqualTo(5_000);
-        assertThat(record.count(Refusal.NOT_PERMITTED)).isZero();
+        assertThat(directory.all().get(11).get("count").asInt()).isEqualTo(4_990);
+        assertThat(audit.count(Refusal.METHOD_UNKNOWN)).isEqualTo(5_000);
+        assertThat(audit.count(Refusal.NOT_PERMITTED)).isZero();
     }
 
     private static HandshakeFailure failure(Reason reason, String serial, String claimed, String detail) {
-        ShownCertificate shown = new ShownCertificate(
+        PresentedCertificate presented = new PresentedCertificate(
                 claimed, claimed.isEmpty() ? null : new NamespaceName("alpha"), "CN=node-1", "CN=CA of alpha", serial);
-        return new HandshakeFailure(reason, "127.0.0.1:4711", detail, shown);
+        return new HandshakeFailure(reason, "127.0.0.1:4711", detail, presented);
     }
 
     @Test
-    void aCertificateThatNobodyVouchesFor_isInNoNamespace_whateverItClaims() throws Exception {
+    void aRefusedCertificate_isLoggedWithoutANamespace_whateverItClaims() throws Exception {
         String claimed = "spiffe://example.org/ns/alpha/node/1";
-        record.handshakeFailed(
+        audit.handshakeFailed(
                 failure(Reason.CERTIFICATE_EXPIRED, "c0ffee", claimed, "expired on 2029-12-31T23:59:59Z"));
-        record.handshakeFailed(
+        audit.handshakeFailed(
                 failure(Reason.CERTIFICATE_PROFILE, "c0ffee", "", "expected exactly one URI SAN, found 0"));
         trail.flush();
         assertThat(directory.all()).element(1).satisfies(line -> {
@@ -84,43 +84,46 @@ class AccessAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void strangers_hideNoRefusalOfATenantsCertificate() throws Exception {
+    void unrelatedCertificates_doNotCrowdOutATenantsRefusals() throws Exception {
         for (int i = 0; i < 1_000; i++) {
-            record.handshakeFailed(
+            audit.handshakeFailed(
                     failure(Reason.CERTIFICATE_PROFILE, "bad", "", "expected exactly one URI SAN, found 0"));
         }
-        record.handshakeFailed(
-                failure(Reason.CERTIFICATE_WITHDRAWN, "c0ffee", "spiffe://example.org/ns/alpha/node/1", "withdrawn"));
+        audit.handshakeFailed(
+                failure(Reason.CERTIFICATE_REVOKED, "c0ffee", "spiffe://example.org/ns/alpha/node/1", "revoked"));
         trail.flush();
         assertThat(directory.all().get(11).get("serial").asText()).isEqualTo("c0ffee");
     }
 
-    /** Scanners make many, and they are no decision of ours. */
+    /**
+     * Handshake failures that do not involve a certificate are not logged. Such failures are not security decisions,
+     * and port scanners cause them frequently.
+     */
     @Test
-    void aHandshakeThatFailsOtherwise_isCounted_andLeavesNoLine() throws Exception {
+    void aNonCertificateHandshakeFailure_isCountedButNotLogged() throws Exception {
         HandshakeFailure scanned =
-                new HandshakeFailure(Reason.PLAINTEXT, "127.0.0.1:4711", "what came is no TLS", null);
-        record.handshakeFailed(scanned);
-        record.handshakeFailed(scanned);
-        record.handshakeFailed(
+                new HandshakeFailure(Reason.PLAINTEXT, "127.0.0.1:4711", "the client did not use TLS", null);
+        audit.handshakeFailed(scanned);
+        audit.handshakeFailed(scanned);
+        audit.handshakeFailed(
                 new HandshakeFailure(Reason.CERTIFICATE_MISSING, "127.0.0.1:4711", "expected a certificate", null));
         trail.flush();
         assertThat(directory.events()).hasSize(2).endsWith("certificate-refused");
-        assertThat(record.count(Reason.PLAINTEXT)).isEqualTo(2);
-        assertThat(record.count(Reason.CERTIFICATE_MISSING)).isEqualTo(1);
-        assertThat(record.count(Reason.TIMEOUT)).isZero();
+        assertThat(audit.count(Reason.PLAINTEXT)).isEqualTo(2);
+        assertThat(audit.count(Reason.CERTIFICATE_MISSING)).isEqualTo(1);
+        assertThat(audit.count(Reason.TIMEOUT)).isZero();
     }
 
     @Test
-    void connectionsAndTokens_haveALineEach_unlessTheyAreAFlood() throws Exception {
-        record.connected(NODE_1.withoutToken());
-        record.tokenAccepted(NODE_1);
+    void connectionsAndTokens_areLoggedIndividually_upToTheRateLimit() throws Exception {
+        audit.connected(NODE_1.withoutToken());
+        audit.tokenAccepted(NODE_1);
         trail.flush();
         assertThat(directory.all().get(1).has("token")).isFalse();
         assertThat(directory.all().get(2).get("token").asText()).isEqualTo("token-1");
         assertThat(directory.all().get(2).get("namespace").asText()).isEqualTo("alpha");
         for (int i = 0; i < 20_000; i++) {
-            record.tokenAccepted(NODE_1);
+            audit.tokenAccepted(NODE_1);
         }
         ticker.advance(Duration.ofSeconds(1));
         trail.flush();
@@ -129,6 +132,6 @@ class AccessAuditTest extends AuditTrailFixture {
         assertThat(directory.all())
                 .filteredOn(line -> line.get("event").asText().equals("summed-up"))
                 .singleElement()
-                .satisfies(line -> assertThat(line.get("more").asInt()).isEqualTo(10_001));
+                .satisfies(line -> assertThat(line.get("count").asInt()).isEqualTo(10_001));
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test of a class an audit log of its own, which a test reads by its files, and times that it moves. */
+/** A base class that gives each test its own audit log, access to the log's files, and manually advanced clocks. */
 abstract class AuditTrailFixture {
     static final CallIdentity NODE_1 = new CallIdentity(
             new Caller.NodeCaller(new NamespaceName("alpha"), NodeId.of(1)),
@@ -42,8 +42,8 @@ abstract class AuditTrailFixture {
         trail.close();
     }
 
-    /** Another log, or this one again. */
+    /** Opens an {@link AuditTrail} on the given directory, which may be new or already contain a log. */
     final AuditTrail open(LogDirectory directory, AuditRateLimiter limiter) throws Exception {
-        return new AuditTrail(directory.open(AuditEnd.NONE), limiter, new Alarms(clock, whose -> {}), clock);
+        return new AuditTrail(directory.open(AuditEnd.NONE), limiter, new Alarms(clock, namespace -> {}), clock);
     }
 }

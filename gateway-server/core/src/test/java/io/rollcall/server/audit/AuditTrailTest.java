@@ -10,41 +10,41 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two ways into the log, and what becomes of both while it cannot be written. */
+/** Tests synchronous and queued writes, including their behavior while the log is unwritable. */
 class AuditTrailTest extends AuditTrailFixture {
-    private static final AuditRateLimiter.Budget NONE = new AuditRateLimiter.Budget(0, 0);
+    private static final AuditRateLimiter.Budget ZERO_BUDGET = new AuditRateLimiter.Budget(0, 0);
 
     @BeforeEach
-    void begin() throws Exception {
+    void setUp() throws Exception {
         trail.record(List.of(LogDirectory.event("first")));
     }
 
-    private void takeTheFileAway() throws IOException {
+    private void moveFileAway() throws IOException {
         Files.move(directory.file(1), temp.resolve("away"));
     }
 
-    private void putItBack() throws IOException {
+    private void restoreFile() throws IOException {
         Files.move(temp.resolve("away"), directory.file(1));
     }
 
     @Test
-    void whatIsRecorded_standsAfterWhatWasNotedBefore() throws Exception {
-        trail.note(LogDirectory.event("noted"));
+    void aRecordedEvent_followsPreviouslyQueuedEvents() throws Exception {
+        trail.enqueue(LogDirectory.event("queued"));
         ChainHead head = trail.record(List.of(LogDirectory.event("recorded")));
-        assertThat(directory.words()).containsExactly("first", "noted", "recorded");
-        assertThat(directory.verify(head)).isEqualTo("fits");
+        assertThat(directory.words()).containsExactly("first", "queued", "recorded");
+        assertThat(directory.verify(head)).isEqualTo("ok");
     }
 
     @Test
-    void whatIsNoted_waitsForTheNextFlush() throws Exception {
-        trail.note(LogDirectory.event("noted"));
+    void aQueuedEvent_isWrittenByTheNextFlush() throws Exception {
+        trail.enqueue(LogDirectory.event("queued"));
         assertThat(directory.words()).containsExactly("first");
         trail.flush();
-        assertThat(directory.words()).containsExactly("first", "noted");
+        assertThat(directory.words()).containsExactly("first", "queued");
     }
 
     @Test
-    void whatIsRecordedWithACommit_isForcedByTheStore_orWithinASecond_orByOtherLines() throws Exception {
+    void aLineRecordedWithACommit_staysUnforced_untilAForceOrALaterRecord() throws Exception {
         trail.recordWithCommit(List.of(LogDirectory.event("a")));
         assertThat(trail.end().unforced()).hasSize(1);
         trail.force();
@@ -57,14 +57,16 @@ class AuditTrailTest extends AuditTrailFixture {
     }
 
     @Test
-    void aForceThatFails_isTriedAgain_thoughNothingElseIsWritten() throws Exception {
+    void aFailedForce_isRetried_evenWithoutOtherWrites() throws Exception {
         trail.recordWithCommit(List.of(LogDirectory.event("a")));
-        takeTheFileAway();
+        moveFileAway();
         assertThatThrownBy(trail::force).isInstanceOf(IOException.class);
         assertThat(trail.isWritable()).isFalse();
-        putItBack();
+        restoreFile();
         trail.force();
-        assertThat(trail.isWritable()).as("not yet tried again").isFalse();
+        assertThat(trail.isWritable())
+                .as("writable before the retry interval has elapsed")
+                .isFalse();
         clock.advance(Duration.ofSeconds(1));
         trail.force();
         assertThat(trail.isWritable()).isTrue();
@@ -73,10 +75,10 @@ class AuditTrailTest extends AuditTrailFixture {
 
     @Test
     void afterAFailure_theFirstLinesAreForced() throws Exception {
-        takeTheFileAway();
+        moveFileAway();
         assertThatThrownBy(() -> trail.recordWithCommit(List.of(LogDirectory.event("refused"))))
                 .isInstanceOf(IOException.class);
-        putItBack();
+        restoreFile();
         trail.recordWithCommit(List.of(LogDirectory.event("a")));
         assertThat(trail.end().unforced()).isEmpty();
         trail.recordWithCommit(List.of(LogDirectory.event("b")));
@@ -84,28 +86,28 @@ class AuditTrailTest extends AuditTrailFixture {
     }
 
     @Test
-    void whileItCannotBeWritten_recordsThrowAndAreInNoFile_andNotesAreWrittenLater() throws Exception {
-        takeTheFileAway();
-        trail.note(LogDirectory.event("noted"));
+    void whileUnwritable_recordThrows_andQueuedEventsAreWrittenLater() throws Exception {
+        moveFileAway();
+        trail.enqueue(LogDirectory.event("queued"));
         assertThatThrownBy(() -> trail.record(List.of(LogDirectory.event("refused"))))
                 .isInstanceOf(IOException.class);
-        trail.note(LogDirectory.event("noted too"));
+        trail.enqueue(LogDirectory.event("queued too"));
         assertThatThrownBy(trail::flush).isInstanceOf(IOException.class);
         assertThatThrownBy(trail::probe).isInstanceOf(IOException.class);
-        putItBack();
+        restoreFile();
         trail.probe();
-        assertThat(directory.words()).containsExactly("first", "noted", "noted too");
+        assertThat(directory.words()).containsExactly("first", "queued", "queued too");
         assertThat(directory.events()).containsSubsequence("change", "resumed", "change", "change");
         trail.record(List.of(LogDirectory.event("accepted")));
         assertThat(directory.words()).endsWith("accepted");
         assertThat(directory.events()).containsOnlyOnce("resumed");
-        assertThat(directory.verify()).isEqualTo("fits");
+        assertThat(directory.verify()).isEqualTo("ok");
     }
 
     @Test
-    void notesThatFindNoPlace_areCounted_andTheCountIsWritten() throws Exception {
-        for (int i = 0; i < AuditTrail.WAITING + 4_711; i++) {
-            trail.note(LogDirectory.event("note"));
+    void eventsThatOverflowTheQueue_areCounted_andTheCountIsLogged() throws Exception {
+        for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 4_711; i++) {
+            trail.enqueue(LogDirectory.event("note"));
         }
         assertThat(trail.lost()).isEqualTo(4_711);
         trail.flush();
@@ -115,45 +117,47 @@ class AuditTrailTest extends AuditTrailFixture {
                 .singleElement()
                 .satisfies(line -> assertThat(line.get("events").asInt()).isEqualTo(4_711));
         trail.close();
-        assertThat(directory.words()).hasSize(1 + AuditTrail.WAITING);
+        assertThat(directory.words()).hasSize(1 + AuditTrail.QUEUE_CAPACITY);
     }
 
     @Test
-    void whatIsOwed_isWrittenFirst() throws Exception {
-        takeTheFileAway();
-        trail.note(LogDirectory.event("noted"));
-        trail.owe(List.of(LogDirectory.event("owed")));
-        putItBack();
+    void guaranteedEvents_areWrittenFirst() throws Exception {
+        moveFileAway();
+        trail.enqueue(LogDirectory.event("queued"));
+        trail.enqueueGuaranteed(List.of(LogDirectory.event("guaranteed")));
+        restoreFile();
         trail.record(List.of(LogDirectory.event("recorded")));
-        assertThat(directory.words()).containsExactly("first", "owed", "noted", "recorded");
+        assertThat(directory.words()).containsExactly("first", "guaranteed", "queued", "recorded");
     }
 
     @Test
-    void sums_areWrittenWithTheRest() throws Exception {
-        AuditRateLimiter ownTime = new AuditRateLimiter(clock, new java.util.concurrent.atomic.AtomicLong()::get);
-        assertThat(ownTime.admits(AuditEvent.Kind.REFUSAL, null, "X", NONE)).isFalse();
-        AuditRateLimiter late = new AuditRateLimiter(clock, new SecondsLater()::next);
-        assertThat(late.admits(AuditEvent.Kind.REFUSAL, null, "X", NONE)).isFalse();
-        try (AuditTrail other = open(new LogDirectory(temp.resolve("other")), late)) {
+    void summaries_areWrittenByAFlush() throws Exception {
+        AuditRateLimiter frozen = new AuditRateLimiter(clock, new java.util.concurrent.atomic.AtomicLong()::get);
+        assertThat(frozen.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
+                .isFalse();
+        AuditRateLimiter advancing = new AuditRateLimiter(clock, new SteppingClock()::next);
+        assertThat(advancing.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
+                .isFalse();
+        try (AuditTrail other = open(new LogDirectory(temp.resolve("other")), advancing)) {
             other.flush();
         }
         assertThat(new LogDirectory(temp.resolve("other")).events()).containsExactly("file-begun", "summed-up");
     }
 
     @Test
-    void whileItCannotBeWritten_sumsGoOnCounting_andAreToldInFull_howeverFullTheQueue() throws Exception {
-        SecondsLater time = new SecondsLater();
-        AuditRateLimiter late = new AuditRateLimiter(clock, time::next);
+    void whileUnwritable_summariesKeepCounting_evenIfTheQueueIsFull() throws Exception {
+        SteppingClock time = new SteppingClock();
+        AuditRateLimiter advancing = new AuditRateLimiter(clock, time::next);
         LogDirectory other = new LogDirectory(temp.resolve("other"));
-        try (AuditTrail failing = open(other, late)) {
+        try (AuditTrail failing = open(other, advancing)) {
             failing.record(List.of(LogDirectory.event("first")));
             Files.move(other.file(1), temp.resolve("away"));
-            for (int i = 0; i < AuditTrail.WAITING + 1; i++) {
-                failing.note(LogDirectory.event("note"));
+            for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 1; i++) {
+                failing.enqueue(LogDirectory.event("note"));
             }
             for (int outage = 0; outage < 3; outage++) {
                 assertThatThrownBy(failing::flush).isInstanceOf(IOException.class);
-                assertThat(late.admits(AuditEvent.Kind.REFUSAL, null, "X", NONE))
+                assertThat(advancing.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
                         .isFalse();
             }
             Files.move(temp.resolve("away"), other.file(1));
@@ -161,12 +165,12 @@ class AuditTrailTest extends AuditTrailFixture {
         assertThat(other.all())
                 .filteredOn(line -> line.get("event").asText().equals("summed-up"))
                 .singleElement()
-                .satisfies(line -> assertThat(line.get("more").asInt()).isEqualTo(3));
-        assertThat(other.verify()).isEqualTo("fits");
+                .satisfies(line -> assertThat(line.get("count").asInt()).isEqualTo(3));
+        assertThat(other.verify()).isEqualTo("ok");
     }
 
-    /** Two seconds pass between any two looks at it. */
-    private static final class SecondsLater {
+    /** A monotonic clock that advances by two seconds each time it is read. */
+    private static final class SteppingClock {
         private long nanos;
 
         long next() {

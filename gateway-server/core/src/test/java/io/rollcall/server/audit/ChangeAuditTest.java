@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,36 +24,37 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each change is on record before it happens, and none happens without. The registry is real, and so are the files. */
+/** Tests that every change is logged before it is committed, using a real registry and real files. */
 class ChangeAuditTest extends AuditTrailFixture {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
 
-    private final ForgetfulStore kept = new ForgetfulStore();
-    private final List<List<String>> onRecordAtCommit = new ArrayList<>();
+    private final FakeRegistryStore store = new FakeRegistryStore();
+    private final List<List<String>> eventsAtCommit = new ArrayList<>();
     private Registry registry;
 
     @BeforeEach
-    void begin() throws Exception {
-        ChangeAudit record = new ChangeAudit(trail, limiter, clock);
-        registry = Registry.open(new Looking(), record, List.of(ALPHA, BETA), List.of(record), clock, System::nanoTime);
+    void setUp() throws Exception {
+        ChangeAudit audit = new ChangeAudit(trail, limiter, clock);
+        registry = Registry.open(
+                new ObservingStore(), audit, List.of(ALPHA, BETA), List.of(audit), clock, System::nanoTime);
     }
 
     @AfterEach
-    void end() throws Exception {
+    void tearDown() throws Exception {
         registry.close();
     }
 
-    /** Looks at what the log's files hold when a batch is about to be committed. */
-    private final class Looking extends ForwardingStore {
-        Looking() {
-            super(kept);
+    /** A store that records, just before each commit, which events the audit log files already contain. */
+    private final class ObservingStore extends ForwardingStore {
+        ObservingStore() {
+            super(store);
         }
 
         @Override
         public void commit(List<NamespaceChanges> batch) throws IOException {
-            onRecordAtCommit.add(directory.events());
-            kept.commit(batch);
+            eventsAtCommit.add(directory.events());
+            store.commit(batch);
         }
     }
 
@@ -70,10 +71,10 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void aChange_isOnRecord_beforeItIsCommitted_withWhoAskedAndWhatChanged() throws Exception {
+    void aChange_isLoggedBeforeItIsCommitted_withCallerAndDetails() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
-        assertThat(onRecordAtCommit).hasSize(1);
-        assertThat(onRecordAtCommit.get(0)).endsWith("change");
+        assertThat(eventsAtCommit).hasSize(1);
+        assertThat(eventsAtCommit.get(0)).endsWith("change");
         JsonNode line = lines("change").get(0);
         assertThat(line.get("namespace").asText()).isEqualTo("alpha");
         assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
@@ -82,16 +83,16 @@ class ChangeAuditTest extends AuditTrailFixture {
         assertThat(line.get("token").asText()).isEqualTo("token-1");
         assertThat(line.get("method").asText()).isEqualTo("RegisterNode");
         assertThat(line.get("outcome").asText()).isEqualTo("accepted");
-        assertThat(line.get("asked").get("incarnation").asLong()).isEqualTo(11);
+        assertThat(line.get("request").get("incarnation").asLong()).isEqualTo(11);
         assertThat(line.get("changes").toString())
                 .isEqualTo("[{\"revision\":1,\"epoch\":1,\"node\":1,\"incarnation\":11,\"status\":\"active\","
                         + "\"address\":\"10.0.0.1:5000\"},"
-                        + "{\"revision\":2,\"epoch\":1,\"founder\":1,\"confirmed\":false},"
+                        + "{\"revision\":2,\"epoch\":1,\"bootstrap_node\":1,\"confirmed\":false},"
                         + "{\"revision\":3,\"epoch\":1,\"term\":0,\"leader\":1,\"leader_incarnation\":11}]");
     }
 
     @Test
-    void whatChangesNothing_hasNoLine() throws Exception {
+    void aRequestThatChangesNothing_isNotLogged() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Registrations.remove(registry.of(ALPHA), 7);
@@ -100,7 +101,7 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void aRefusedReport_isARefusal_andAConflictingOneAChangeThatWasRefused() throws Exception {
+    void aStaleLeaderReport_isLoggedAsARefusal_andAConflictAsARefusedChange() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Registrations.register(registry.of(ALPHA), NODE_1, 2, 22);
         assertThat(Registrations.report(registry.of(ALPHA), 1, 11, 7)).isTrue();
@@ -109,8 +110,9 @@ class ChangeAuditTest extends AuditTrailFixture {
         trail.flush();
         assertThat(lines("refusal")).singleElement().satisfies(line -> {
             assertThat(line.get("method").asText()).isEqualTo("UpdateLeader");
-            assertThat(line.get("message").asText()).isEqualTo("term: 6 (expected: > 7, led by node 1)");
-            assertThat(line.get("asked").get("term").asInt()).isEqualTo(6);
+            assertThat(line.get("message").asText())
+                    .isEqualTo("term: 6 (expected: > 7; the current term was won by node 1)");
+            assertThat(line.get("request").get("term").asInt()).isEqualTo(6);
         });
         JsonNode conflict = lines("change").get(3);
         assertThat(conflict.get("outcome").asText()).isEqualTo("refused");
@@ -118,102 +120,111 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void whileTheLogCannotBeWritten_changesAreRefused_neverCommitted_neverSeen_andReadsGoOn() throws Exception {
+    void whileTheLogIsUnwritable_changesAreRefused_andReadsContinue() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Path file = directory.file(1);
         Files.move(file, temp.resolve("away"));
         assertRefused(Refusal.AUDIT_UNAVAILABLE, () -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
         assertRefused(Refusal.AUDIT_UNAVAILABLE, () -> Registrations.register(registry.of(BETA), NODE_1, 1, 11));
-        assertThat(kept.batches()).hasSize(1);
+        assertThat(store.batches()).hasSize(1);
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);
         assertThat(registry.of(BETA).state().revision()).isZero();
-        // What changes nothing needs no line.
+        // Requests that change nothing are not written to the audit log, so they succeed even while the audit log is
+        // unwritable.
         assertThat(Registrations.register(registry.of(ALPHA), NODE_1, 1, 11)).isTrue();
         assertThat(Registrations.report(registry.of(ALPHA), 3, 33, 1)).isFalse();
-        assertThat(registry.storeHealth().failure())
-                .hasValueSatisfying(failure -> assertThat(failure.why()).contains("audit log", "make room"));
+        assertThat(registry.storeHealth().failure()).hasValueSatisfying(failure -> assertThat(failure.reason())
+                .contains("audit log", "free up disk space"));
 
         Files.move(temp.resolve("away"), file);
-        await().until(() -> registry.storeHealth().isWritable()); // the writer finds out by itself
+        await().until(() -> registry.storeHealth().isWritable()); // the registry detects the recovery on its own
         assertThat(Registrations.register(registry.of(ALPHA), NODE_1, 2, 22)).isFalse();
         assertThat(lines("change")).hasSize(2);
         assertThat(lines("resumed")).hasSize(1);
-        assertThat(directory.verify()).isEqualTo("fits");
+        assertThat(directory.verify()).isEqualTo("ok");
     }
 
     private static void assertAboveRate(Runnable change) {
         assertRefused(Refusal.RATE_EXCEEDED, change);
     }
 
-    /** Otherwise one member fills the disk with lines that tell nothing new. */
+    /**
+     * Repeated registrations are logged as one summary line, so that a single node cannot fill the disk with
+     * nearly identical lines.
+     */
     @Test
-    void aboveItsRate_aNodeThatRegistersTheSameAgain_isAddedUp_andAnythingElseIsRefused() throws Exception {
+    void aboveTheNodeRate_repeatedRegistrationsAreSummarized_andOtherChangesAreRefused() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
-        assertAboveRate(() -> Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 2, 21)); // it is new
-        // It founds, leads, and is alone: each of its registrations changes more than the incarnation.
-        assertAboveRate(() -> Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 1, 12));
+        assertAboveRate(() -> Registrations.registerRateLimited(
+                registry.of(ALPHA), NODE_1, 2, 21)); // refused because it would add a node
+        // Registering node 1 again is refused too. Only a registration that changes nothing but the node's incarnation
+        // (session id) can be summarized. Node 1 is the bootstrap node and the leader, so its registration would change
+        // more.
+        assertAboveRate(() -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 1, 12));
         Registrations.register(registry.of(ALPHA), NODE_1, 2, 21);
         int lines = lines("change").size();
         for (long incarnation = 22; incarnation <= 1_021; incarnation++) {
-            assertThat(Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 2, incarnation))
+            assertThat(Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, incarnation))
                     .isFalse();
         }
-        assertThat(lines("change")).as("the first has a line of its own").hasSize(lines + 1);
+        assertThat(lines("change"))
+                .as("only the first registration has its own line")
+                .hasSize(lines + 1);
         assertThat(lines("summed-up")).isEmpty();
         long revision = registry.of(ALPHA).state().revision();
-        trail.close(); // tells the rest
+        trail.close(); // closing the log writes the pending summary line
         assertThat(lines("summed-up")).singleElement().satisfies(line -> {
             assertThat(line.get("namespace").asText()).isEqualTo("alpha");
             assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
             assertThat(line.get("node").asInt()).isEqualTo(2);
-            assertThat(line.get("more").asInt()).isEqualTo(999);
+            assertThat(line.get("count").asInt()).isEqualTo(999);
             assertThat(line.get("last_incarnation").asLong()).isEqualTo(1_021);
             assertThat(line.get("first_revision").asLong()).isEqualTo(revision - 998);
             assertThat(line.get("last_revision").asLong()).isEqualTo(revision);
             assertThat(line.get("message").asText())
-                    .isEqualTo("999 registrations of node 2, nothing changed but the incarnation");
+                    .isEqualTo("999 registrations of node 2 changed nothing except the node's incarnation");
         });
     }
 
     @Test
-    void whatIsAddedUp_failsClosedToo_andIsNotCountedWhereItIsNotCommitted() throws Exception {
+    void summarizedRegistrations_failClosed_andCountOnlyIfCommitted() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Registrations.register(registry.of(ALPHA), NODE_1, 2, 21);
-        Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 2, 22);
-        kept.fail(true);
+        Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 22);
+        store.setFailing(true);
         assertRefused(
-                Refusal.STORE_UNAVAILABLE, () -> Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 2, 23));
-        kept.fail(false);
+                Refusal.STORE_UNAVAILABLE, () -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 23));
+        store.setFailing(false);
         Files.move(directory.file(1), temp.resolve("away"));
         assertRefused(Refusal.AUDIT_UNAVAILABLE, () -> Registrations.register(registry.of(BETA), NODE_1, 1, 11));
         assertRefused(
-                Refusal.AUDIT_UNAVAILABLE, () -> Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 2, 24));
+                Refusal.AUDIT_UNAVAILABLE, () -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 24));
         Files.move(temp.resolve("away"), directory.file(1));
         await().until(() -> registry.storeHealth().isWritable());
-        Registrations.registerAboveRate(registry.of(ALPHA), NODE_1, 2, 25);
+        Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 25);
         trail.close();
         assertThat(lines("summed-up")).singleElement().satisfies(line -> {
-            assertThat(line.get("more").asInt()).isEqualTo(1);
+            assertThat(line.get("count").asInt()).isEqualTo(1);
             assertThat(line.get("last_incarnation").asLong()).isEqualTo(25);
         });
     }
 
     @Test
-    void aChangeThatCouldNotBeCommitted_isFollowedByALineThatSaysSo() throws Exception {
+    void aFailedCommit_isFollowedByANotCommittedLine() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
-        kept.fail(true);
+        store.setFailing(true);
         assertRefused(Refusal.STORE_UNAVAILABLE, () -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
-        long intended = lines("change").get(1).get("seq").asLong();
+        long changeLine = lines("change").get(1).get("seq").asLong();
         trail.flush();
         assertThat(lines("not-committed")).singleElement().satisfies(line -> {
             assertThat(line.get("namespace").asText()).isEqualTo("alpha");
-            assertThat(line.get("first_line").asLong()).isEqualTo(intended);
-            assertThat(line.get("last_line").asLong()).isEqualTo(intended);
+            assertThat(line.get("first_line").asLong()).isEqualTo(changeLine);
+            assertThat(line.get("last_line").asLong()).isEqualTo(changeLine);
         });
-        // The store is known to fail: what is refused now was never about to happen.
+        // The store is now known to be failing, so the next change is refused before it is logged.
         assertRefused(Refusal.STORE_UNAVAILABLE, () -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
         assertThat(lines("change")).hasSize(2);
-        kept.fail(false);
+        store.setFailing(false);
         Registrations.register(registry.of(ALPHA), NODE_1, 2, 22);
         assertThat(lines("change")).hasSize(3);
         assertThat(lines("not-committed")).hasSize(1);
@@ -233,11 +244,11 @@ class ChangeAuditTest extends AuditTrailFixture {
             many.add(new NamespaceName("tenant-" + i));
         }
         LogDirectory other = new LogDirectory(temp.resolve("other"));
-        try (AuditTrail ofMany = open(other, limiter)) {
-            ChangeAudit record = new ChangeAudit(ofMany, limiter, clock);
-            try (Registry crowded =
-                    Registry.open(new ForgetfulStore(), record, many, List.of(record), clock, System::nanoTime)) {
-                Registrations.register(crowded.of(many.get(1_999)), NODE_1, 1, 11);
+        try (AuditTrail otherTrail = open(other, limiter)) {
+            ChangeAudit audit = new ChangeAudit(otherTrail, limiter, clock);
+            try (Registry otherRegistry =
+                    Registry.open(new FakeRegistryStore(), audit, many, List.of(audit), clock, System::nanoTime)) {
+                Registrations.register(otherRegistry.of(many.get(1_999)), NODE_1, 1, 11);
             }
         }
         assertThat(other.events().subList(1, 2_001)).containsOnly("namespace-opened");
@@ -245,7 +256,7 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void i1_aLineNamesOneNamespace_andNothingOfAnother() throws Exception {
+    void i1_aLine_containsNoDataOfAnotherNamespace() throws Exception {
         CallIdentity other = new CallIdentity(
                 new Caller.NodeCaller(BETA, NodeId.of(9)), "spiffe://example.org/ns/beta/node/9", "", "", "");
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);

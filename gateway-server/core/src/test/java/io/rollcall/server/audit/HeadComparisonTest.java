@@ -13,13 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the log was at the start, beside the head that the store has kept.
- *
- * <p>Planted bugs: one line behind passes; hashes not compared.
+ * Tests the startup check of the audit log. The registry's store saves the sequence number and hash of the log's last
+ * line, and the check compares the log with those saved values.
  */
 class HeadComparisonTest {
     private static final Settings SMALL =
-            TestSettings.INITIAL.with(Setting.AUDIT_FILE_SIZE, 600L).with(Setting.AUDIT_MAX_SIZE, 24_000L);
+            TestSettings.DEFAULTS.with(Setting.AUDIT_FILE_SIZE, 600L).with(Setting.AUDIT_MAX_SIZE, 24_000L);
 
     @TempDir
     private Path temp;
@@ -28,47 +27,47 @@ class HeadComparisonTest {
     private ChainHead end;
 
     @BeforeEach
-    void begin() throws Exception {
+    void setUp() throws Exception {
         directory = new LogDirectory(temp.resolve("audit"));
         end = directory.write(SMALL, "a", "b", "c", "d", "e", "f");
         assertThat(directory.files()).hasSizeGreaterThan(2);
     }
 
-    private Optional<String> compare(String kept) throws Exception {
-        return new HeadComparison(new AuditFiles(directory.path), end).with(kept);
+    private Optional<String> compare(String storedHead) throws Exception {
+        return new HeadComparison(new AuditFiles(directory.path), end).compareWith(storedHead);
     }
 
     @Test
-    void theLogMayBeAhead_inWhateverFile_butNeverBehind() throws Exception {
+    void theLog_mayBeAheadOfTheStore_butNotBehind() throws Exception {
         assertThat(compare(end.toString())).isEmpty();
         for (long file = 1; file <= directory.files().size(); file++) {
             for (String line : directory.lines(file)) {
-                assertThat(compare(AuditLine.read(line).orElseThrow().head().toString()))
+                assertThat(compare(AuditLine.parse(line).orElseThrow().head().toString()))
                         .isEmpty();
             }
         }
         assertThat(compare(new ChainHead(end.seq() + 1, end.hash()).toString()))
-                .hasValue("it ended with line " + end.seq() + " at the start, but the store knows of a line "
-                        + (end.seq() + 1));
+                .hasValue("at startup, the log's last line was line " + end.seq()
+                        + ", but according to the store, the log had already reached line " + (end.seq() + 1));
     }
 
     @Test
-    void anotherLineInItsPlace_isTold_inWhateverFile() throws Exception {
+    void aHashMismatch_isReportedInAnyFile() throws Exception {
         for (long seq = 1; seq <= end.seq(); seq++) {
             assertThat(compare(new ChainHead(seq, "ab".repeat(32)).toString()))
-                    .hasValue("its line " + seq + " is not the one that the store knows of");
+                    .hasValue("line " + seq + " does not match the hash that the store recorded for it");
         }
     }
 
     @Test
-    void withoutAHead_thereIsNothingToCompare_andOneThatCannotBeReadIsTold() throws Exception {
+    void aMissingHead_isAccepted_andAMalformedHeadIsReported() throws Exception {
         assertThat(compare("")).isEmpty();
-        assertThat(compare("17:abc")).hasValue("the head that the store has kept cannot be read: 17:abc");
+        assertThat(compare("17:abc")).hasValue("the store's record of the last audit line cannot be parsed: 17:abc");
     }
 
     @Test
-    void aLineThatIsSortedMeanwhile_isTakenAsItIs() throws Exception {
-        AuditLine first = AuditLine.read(directory.lines(1).get(0)).orElseThrow();
+    void aHeadInAnArchivedFile_isAcceptedWithoutComparison() throws Exception {
+        AuditLine first = AuditLine.parse(directory.lines(1).get(0)).orElseThrow();
         List<Path> files = directory.files();
         java.nio.file.Files.delete(files.get(0));
         assertThat(compare(first.head().toString())).isEmpty();

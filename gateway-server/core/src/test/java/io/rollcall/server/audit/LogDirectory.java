@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a log under test: opened, read and tampered with. */
+/** A test helper that opens, reads and tampers with the files of an audit log. */
 final class LogDirectory {
     static final Instant NOON = Instant.parse("2026-01-31T12:00:00Z");
-    static final Settings ROOMY = TestSettings.INITIAL
+    static final Settings LARGE_LIMITS = TestSettings.DEFAULTS
             .with(Setting.AUDIT_FILE_SIZE, 64L << 20)
             .with(Setting.AUDIT_MAX_SIZE, (long) (2L << 30));
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -35,19 +35,25 @@ final class LogDirectory {
     }
 
     AuditLog open() throws IOException {
-        return open(ROOMY);
+        return open(LARGE_LIMITS);
     }
 
     AuditLog open(Settings config) throws IOException {
         return AuditLog.open(path, config, new TestClock(NOON), Optional.empty());
     }
 
-    /** Opens it with what a store has kept of its end, and goes on to keep. */
-    AuditLog open(AuditEnd kept) throws IOException {
-        return AuditLog.open(path, ROOMY, new TestClock(NOON), Optional.of(kept));
+    /**
+     * Opens the audit log. {@code storedEnd} stands in for the copy of the log's last lines that the registry's store
+     * saves.
+     */
+    AuditLog open(AuditEnd storedEnd) throws IOException {
+        return AuditLog.open(path, LARGE_LIMITS, new TestClock(NOON), Optional.of(storedEnd));
     }
 
-    /** Appends one line for each word, each in a flush of its own, and closes. */
+    /**
+     * Opens the log, appends one test event for each of the given strings, and closes the log. Each event is a separate
+     * write.
+     */
     ChainHead write(Settings config, String... words) throws IOException {
         try (AuditLog log = open(config)) {
             for (String word : words) {
@@ -77,7 +83,7 @@ final class LogDirectory {
         return Files.readAllLines(file(number), StandardCharsets.US_ASCII);
     }
 
-    /** All lines of the files that are not sorted. */
+    /** Returns all lines of the unarchived files. */
     List<JsonNode> all() throws IOException {
         List<JsonNode> all = new ArrayList<>();
         for (Path file : files()) {
@@ -94,37 +100,34 @@ final class LogDirectory {
         return lines;
     }
 
-    KeptFiles kept() {
-        return new KeptFiles(path);
+    ArchiveFiles archiveFiles() {
+        return new ArchiveFiles(path);
     }
 
-    /** The lines of one record, without those that begin its files. */
-    List<JsonNode> record(String name) throws IOException {
+    /** Returns the lines of one archive, without the file headers. */
+    List<JsonNode> archivedLines(String name) throws IOException {
         List<JsonNode> lines = new ArrayList<>();
-        for (Path file : kept().of(name).values()) {
+        for (Path file : archiveFiles().of(name).values()) {
             List<JsonNode> all = read(file);
             lines.addAll(all.subList(1, all.size()));
         }
         return lines;
     }
 
-    /** The numbers of all lines, sorted or not, in their order; one that is there twice stands twice. */
+    /** Returns the sequence numbers of all archived and unarchived lines in ascending order, including duplicates. */
     List<Long> numbers() throws IOException {
-        List<JsonNode> everywhere = new ArrayList<>(all());
-        for (String name : kept().list().keySet()) {
-            everywhere.addAll(record(name));
+        List<JsonNode> lines = new ArrayList<>(all());
+        for (String name : archiveFiles().list().keySet()) {
+            lines.addAll(archivedLines(name));
         }
-        return everywhere.stream()
-                .map(line -> line.get("seq").asLong())
-                .sorted()
-                .toList();
+        return lines.stream().map(line -> line.get("seq").asLong()).sorted().toList();
     }
 
     List<String> events() throws IOException {
         return all().stream().map(line -> line.path("event").asText()).toList();
     }
 
-    /** The words of the lines that have one. */
+    /** Returns the {@code word} field of each test event in the unarchived log files. Other lines are skipped. */
     List<String> words() throws IOException {
         return all().stream()
                 .map(line -> line.path("word").asText())
@@ -136,7 +139,7 @@ final class LogDirectory {
         Files.writeString(file(number), String.join("\n", lines) + "\n");
     }
 
-    /** What the verifier finds, as {@code file:line: what}; "fits" if nothing. */
+    /** Returns the first fault as {@code file:line: problem}, or "ok" if the log is intact. */
     String verify() throws IOException {
         return verify(null);
     }
@@ -144,7 +147,7 @@ final class LogDirectory {
     String verify(@Nullable ChainHead head) throws IOException {
         return new ChainVerifier(path, head, (seq, text) -> {})
                 .verify()
-                .map(fault -> path.relativize(Path.of(fault.where())) + ": " + fault.what())
-                .orElse("fits");
+                .map(fault -> path.relativize(Path.of(fault.location())) + ": " + fault.problem())
+                .orElse("ok");
     }
 }

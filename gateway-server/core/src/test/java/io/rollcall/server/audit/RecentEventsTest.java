@@ -9,11 +9,11 @@ import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.identity.HandshakeFailure;
-import io.rollcall.server.identity.ShownCertificate;
+import io.rollcall.server.identity.PresentedCertificate;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,18 +21,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the console shows of the audit log. */
+/** Tests the in-memory audit events that the console displays. */
 class RecentEventsTest extends AuditTrailFixture {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final EventQuery CHANGES = EventQuery.newest(100).of(EventKind.CHANGE);
+    private static final EventQuery CHANGES = EventQuery.newest(100).ofKind(EventKind.CHANGE);
 
     private final List<EventPage> shownAtCommit = new ArrayList<>();
     private boolean isDiskFull;
 
-    /** Looks at what is shown when a change is about to be committed. */
-    private final class Looking extends ForwardingStore {
-        Looking() {
-            super(new ForgetfulStore());
+    /** A store that records, just before each commit, which change events the console would display at that moment. */
+    private final class ObservingStore extends ForwardingStore {
+        ObservingStore() {
+            super(new FakeRegistryStore());
         }
 
         @Override
@@ -46,16 +46,21 @@ class RecentEventsTest extends AuditTrailFixture {
     }
 
     @Test
-    void d2_aChangeIsShown_onceItIsCommitted_andNeverOtherwise() throws Exception {
-        ChangeAudit record = new ChangeAudit(trail, limiter, clock);
+    void d2_aChange_isVisibleOnlyAfterItIsCommitted() throws Exception {
+        ChangeAudit audit = new ChangeAudit(trail, limiter, clock);
         try (Registry registry =
-                Registry.open(new Looking(), record, List.of(ALPHA), List.of(record), clock, System::nanoTime)) {
+                Registry.open(new ObservingStore(), audit, List.of(ALPHA), List.of(audit), clock, System::nanoTime)) {
             Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
             assertThat(shownAtCommit.get(0).events()).isEmpty();
             assertThat(trail.recent().find(CHANGES).events()).singleElement().satisfies(event -> {
-                assertThat(event.what())
+                assertThat(event.descriptions())
                         .containsExactly(
-                                "node 1 registered", "node 1 was told to found the cluster, epoch 1", "node 1 leads");
+                                "node 1 registered",
+                                "node 1 was chosen as the bootstrap node for epoch 1",
+                                "node 1 became the leader");
+                assertThat(event.summary())
+                        .isEqualTo(
+                                "Node 1 registered, was chosen as the bootstrap node for epoch 1 and became the leader");
                 assertThat(event.node()).hasValue(1);
                 assertThat(event.address()).isEqualTo("127.0.0.1:4711");
             });
@@ -64,13 +69,13 @@ class RecentEventsTest extends AuditTrailFixture {
             assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
             trail.flush();
             assertThat(trail.recent().find(CHANGES).events())
-                    .extracting(GatewayEvent::what)
-                    .noneMatch(what -> what.contains("node 2 registered"));
+                    .extracting(GatewayEvent::descriptions)
+                    .noneMatch(descriptions -> descriptions.contains("node 2 registered"));
         }
     }
 
     @Test
-    void anEventHasItsNumberInTheLog() throws Exception {
+    void anEvent_hasItsAuditLogLineNumber() throws Exception {
         trail.record(List.of(refusal("alpha", 1), refusal("alpha", 2)));
         trail.record(List.of(refusal("alpha", 3)));
         List<GatewayEvent> shown = trail.recent().find(EventQuery.newest(3)).events();
@@ -85,13 +90,13 @@ class RecentEventsTest extends AuditTrailFixture {
     }
 
     @Test
-    void aStrangersClaim_belongsToNoNamespace_andHasARemedy() throws Exception {
+    void anUntrustedCertificate_hasNoNamespace_andHasARemedy() throws Exception {
         new AccessAudit(trail, limiter, clock)
                 .handshakeFailed(new HandshakeFailure(
                         HandshakeFailure.Reason.CERTIFICATE_UNTRUSTED,
                         "203.0.113.7:4000",
-                        "no CA vouches for it",
-                        new ShownCertificate("spiffe://x/ns/alpha/node/7", ALPHA, "CN=x", "CN=y", "ab")));
+                        "not issued by a trusted CA",
+                        new PresentedCertificate("spiffe://x/ns/alpha/node/7", ALPHA, "CN=x", "CN=y", "ab")));
         trail.flush();
         GatewayEvent event = trail.recent().find(EventQuery.newest(1)).events().get(0);
         assertThat(event.namespace()).isEmpty();
@@ -101,24 +106,25 @@ class RecentEventsTest extends AuditTrailFixture {
     }
 
     @Test
-    void aFloodInOneNamespace_displacesNobodyElse() {
-        RecentEvents few = new RecentEvents(100_000);
-        few.written(List.of(refusal("beta", 1)), 1);
-        few.written(List.of(AuditEvent.of(clock.instant(), Kind.GATEWAY_STARTED)), 2);
+    void aFloodInOneNamespace_doesNotEvictOtherEvents() {
+        RecentEvents small = new RecentEvents(100_000);
+        small.written(List.of(refusal("beta", 1)), 1);
+        small.written(List.of(AuditEvent.of(clock.instant(), Kind.GATEWAY_STARTED)), 2);
         for (int line = 3; line < 2_000; line++) {
-            few.written(List.of(refusal("alpha", line)), line);
+            small.written(List.of(refusal("alpha", line)), line);
         }
-        assertThat(few.find(EventQuery.newest(9).in("beta")).events()).hasSize(1);
-        assertThat(few.find(EventQuery.newest(9).of(EventKind.GATEWAY)).events())
+        assertThat(small.find(EventQuery.newest(9).inNamespace("beta")).events())
+                .hasSize(1);
+        assertThat(small.find(EventQuery.newest(9).ofKind(EventKind.GATEWAY)).events())
                 .hasSize(1);
         List<GatewayEvent> flood =
-                few.find(EventQuery.newest(2_000).in("alpha")).events();
+                small.find(EventQuery.newest(2_000).inNamespace("alpha")).events();
         assertThat(flood).hasSizeBetween(80, 170);
         assertThat(flood.get(0).line()).isEqualTo(1_999);
     }
 
     @Test
-    void pages_followEachOther_withoutGapOrRepetition() {
+    void pagination_hasNoGapsOrDuplicates() {
         RecentEvents recent = new RecentEvents();
         recent.written(
                 IntStream.rangeClosed(1, 25)

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines that only the store's flush brings to the disk: kept there, and written again after a crash of the machine. */
+/**
+ * Tests recovery of the audit log after a machine crash. Lines that have not been forced to disk (fsynced) are saved in
+ * the registry's store, and recovery must copy them back to the audit log.
+ */
 class UnforcedLinesTest {
     @TempDir
     private Path temp;
@@ -29,7 +32,7 @@ class UnforcedLinesTest {
     private LogDirectory directory;
 
     @BeforeEach
-    void begin() {
+    void setUp() {
         directory = new LogDirectory(temp.resolve("audit"));
     }
 
@@ -37,8 +40,11 @@ class UnforcedLinesTest {
         return List.of(LogDirectory.event(word));
     }
 
-    /** A log with the words a and b forced to the disk, c to e not; as the store kept its end. */
-    private AuditEnd written() throws IOException {
+    /**
+     * Writes a log in which the events "a" and "b" are forced to disk, but "c", "d" and "e" are not. Returns the
+     * {@link AuditEnd} that the store would save.
+     */
+    private AuditEnd writeLog() throws IOException {
         try (AuditLog log = directory.open(AuditEnd.NONE)) {
             log.append(event("a"));
             log.append(event("b"));
@@ -48,15 +54,15 @@ class UnforcedLinesTest {
         }
     }
 
-    private void open(AuditEnd kept) throws IOException {
-        try (AuditLog log = directory.open(kept)) {
+    private void open(AuditEnd storedEnd) throws IOException {
+        try (AuditLog log = directory.open(storedEnd)) {
             log.append(event("after"));
         }
     }
 
     @Test
-    void theEnd_hasWhatIsNotForced_andWhereItStands() throws Exception {
-        AuditEnd end = written();
+    void theEnd_containsTheUnforcedLinesAndTheirPositions() throws Exception {
+        AuditEnd end = writeLog();
         assertThat(end.unforced()).extracting(Lines::file).containsExactly(1L, 1L);
         StringBuilder text = new StringBuilder();
         end.unforced().forEach(lines -> text.append(lines.text()));
@@ -72,45 +78,49 @@ class UnforcedLinesTest {
     }
 
     @Test
-    void aCrashOfTheMachine_atAnyByte_losesNoneOfThem() throws Exception {
-        AuditEnd end = written();
-        byte[] whole = Files.readAllBytes(directory.file(1));
-        for (int cut = (int) end.unforced().get(0).position(); cut < whole.length; cut += 7) {
-            Files.write(directory.file(1), Arrays.copyOf(whole, cut));
+    void aMachineCrashAtAnyByte_losesNoCommittedLines() throws Exception {
+        AuditEnd end = writeLog();
+        byte[] original = Files.readAllBytes(directory.file(1));
+        for (int length = (int) end.unforced().get(0).position(); length < original.length; length += 7) {
+            Files.write(directory.file(1), Arrays.copyOf(original, length));
             open(end);
-            assertThat(directory.words()).as("cut at %d", cut).containsExactly("a", "b", "c", "d", "e", "after");
+            assertThat(directory.words())
+                    .as("truncated at byte %d", length)
+                    .containsExactly("a", "b", "c", "d", "e", "after");
             assertThat(directory.all().get(6).path("restored_lines").asInt()).isEqualTo(3);
             assertThat(directory.verify(ChainHead.parse(end.head()).orElseThrow()))
-                    .isEqualTo("fits");
+                    .isEqualTo("ok");
         }
     }
 
-    /** As some file systems leave pages that were not written. */
+    /** After a crash, some file systems return zeros for pages that were never written. */
     @Test
-    void zerosInTheirPlace_areReplaced() throws Exception {
-        AuditEnd end = written();
+    void zeroedLines_areRestored() throws Exception {
+        AuditEnd end = writeLog();
         byte[] file = Files.readAllBytes(directory.file(1));
         Arrays.fill(file, (int) end.unforced().get(0).position() + 5, file.length, (byte) 0);
         Files.write(directory.file(1), file);
         open(end);
         assertThat(directory.words()).containsExactly("a", "b", "c", "d", "e", "after");
-        assertThat(directory.verify()).isEqualTo("fits");
+        assertThat(directory.verify()).isEqualTo("ok");
     }
 
     @Test
-    void aFileThatHasThem_staysAsItIs() throws Exception {
-        AuditEnd end = written();
+    void anIntactFile_isLeftUnchanged() throws Exception {
+        AuditEnd end = writeLog();
         open(end);
         assertThat(directory.events()).doesNotContain("recovered");
-        open(end); // kept until the next commit, though more lines follow them now
+        // Open the audit log again, with the same saved copy of the log's last lines. The registry's store updates that
+        // copy only on a commit, so the log file can contain newer lines than the copy.
+        open(end);
         assertThat(directory.words()).containsExactly("a", "b", "c", "d", "e", "after", "after");
-        assertThat(directory.verify()).isEqualTo("fits");
+        assertThat(directory.verify()).isEqualTo("ok");
     }
 
-    /** The lines that follow may be on the disk already when those before are not. */
+    /** A crash can leave zeros in the middle of a file, because later pages may reach the disk before earlier ones. */
     @Test
-    void zerosInTheMiddle_areReplaced_andWhatFollowsStays() throws Exception {
-        AuditEnd end = written();
+    void zerosInTheMiddle_areRestored_andLaterLinesArePreserved() throws Exception {
+        AuditEnd end = writeLog();
         open(end);
         byte[] file = Files.readAllBytes(directory.file(1));
         int from = (int) end.unforced().get(0).position();
@@ -118,13 +128,13 @@ class UnforcedLinesTest {
         Files.write(directory.file(1), file);
         open(end);
         assertThat(directory.words()).containsExactly("a", "b", "c", "d", "e", "after", "after");
-        assertThat(directory.verify()).isEqualTo("fits");
+        assertThat(directory.verify()).isEqualTo("ok");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"D", "much longer than before", ""})
-    void anEditedLineAmongThem_staysInSight(String word) throws Exception {
-        AuditEnd end = written();
+    void anEditedUnforcedLine_isReported_andNotOverwritten(String word) throws Exception {
+        AuditEnd end = writeLog();
         open(end);
         List<String> edited = directory.lines(1).stream()
                 .map(line -> line.replace("\"d\"", '"' + word + '"'))
@@ -135,11 +145,11 @@ class UnforcedLinesTest {
         assertThat(directory.events()).contains("chain-broken").doesNotContain("recovered");
     }
 
-    /** The disk under the store has its own ways to change a byte. */
+    /** Verifies that recovery does not restore audit lines whose copy in the store is corrupt. */
     @Test
-    void keptLinesThatAreNoChain_areNotWritten() throws Exception {
-        AuditEnd end = written();
-        byte[] whole = Files.readAllBytes(directory.file(1));
+    void storedLinesWithABrokenChain_areNotRestored() throws Exception {
+        AuditEnd end = writeLog();
+        byte[] original = Files.readAllBytes(directory.file(1));
         List<Lines> lines = end.unforced();
         Lines last = lines.get(1);
         int from = (int) lines.get(0).position();
@@ -148,33 +158,33 @@ class UnforcedLinesTest {
                 new Lines(1, last.position() + 1, last.text()),
                 new Lines(2, last.position(), last.text()),
                 new Lines(1, last.position(), last.text().strip()),
-                new Lines(1, last.position(), "no line\n"))) {
-            Files.write(directory.file(1), Arrays.copyOf(whole, from));
-            assertThat(LinesAfterCrash.restore(new AuditFiles(directory.path), 1, List.of(lines.get(0), bad)))
+                new Lines(1, last.position(), "not a line\n"))) {
+            Files.write(directory.file(1), Arrays.copyOf(original, from));
+            assertThat(CrashRecovery.restore(new AuditFiles(directory.path), 1, List.of(lines.get(0), bad)))
                     .isZero();
             assertThat(Files.size(directory.file(1))).isEqualTo(from);
         }
-        assertThat(LinesAfterCrash.restore(new AuditFiles(directory.path), 1, lines))
+        assertThat(CrashRecovery.restore(new AuditFiles(directory.path), 1, lines))
                 .isEqualTo(3);
-        assertThat(Files.readAllBytes(directory.file(1))).isEqualTo(whole);
+        assertThat(Files.readAllBytes(directory.file(1))).isEqualTo(original);
     }
 
     @Test
-    void aFileThatLostForcedLinesToo_orIsAnother_isNotWritten() throws Exception {
-        AuditEnd end = written();
+    void aFileThatLostForcedLinesOrWasReplaced_isNotRestored() throws Exception {
+        AuditEnd end = writeLog();
         List<String> lines = directory.lines(1);
         directory.rewrite(1, lines.subList(0, 2));
         open(end);
         assertThat(directory.words()).containsExactly("a", "after");
         Files.delete(directory.file(1));
-        directory.write(LogDirectory.ROOMY, "x".repeat(20), "y".repeat(500), "z");
+        directory.write(LogDirectory.LARGE_LIMITS, "x".repeat(20), "y".repeat(500), "z");
         open(end);
         assertThat(directory.events()).doesNotContain("recovered");
         assertThat(directory.words()).endsWith("z", "after");
     }
 
     @Test
-    void whatIsForced_isNoLongerKept() throws Exception {
+    void forcedLines_areRemovedFromTheEnd() throws Exception {
         try (AuditLog log = directory.open(AuditEnd.NONE)) {
             log.append(event("a"));
             log.write(event("b"));
@@ -185,10 +195,10 @@ class UnforcedLinesTest {
             log.write(event("c"));
             log.append(event("d"));
             assertThat(log.end().unforced()).isEmpty();
-            for (int batch = 0; batch < UnforcedLines.MOST_BATCHES; batch++) {
+            for (int batch = 0; batch < UnforcedLines.MAX_BATCHES; batch++) {
                 log.write(event("e"));
             }
-            assertThat(log.end().unforced()).hasSize(UnforcedLines.MOST_BATCHES);
+            assertThat(log.end().unforced()).hasSize(UnforcedLines.MAX_BATCHES);
             log.write(event("f"));
             assertThat(log.end().unforced()).isEmpty();
             log.write(event("g"));
@@ -198,23 +208,23 @@ class UnforcedLinesTest {
     }
 
     @Test
-    void theNextFile_beginsForced_andWithoutThoseOfTheLast() throws Exception {
+    void aNewFile_startsWithNoUnforcedLines() throws Exception {
         TestClock clock = new TestClock(LogDirectory.NOON);
         try (AuditLog log = AuditLog.open(
                 directory.path,
-                LogDirectory.ROOMY.with(Setting.AUDIT_FILE_SIZE, 600L),
+                LogDirectory.LARGE_LIMITS.with(Setting.AUDIT_FILE_SIZE, 600L),
                 clock,
                 Optional.of(AuditEnd.NONE))) {
-            while (log.number() == 1) {
+            while (log.fileNumber() == 1) {
                 log.write(event("word"));
             }
             assertThat(log.end().unforced()).isEmpty();
-            assertThat(directory.verify(log.head())).isEqualTo("fits");
+            assertThat(directory.verify(log.head())).isEqualTo("ok");
         }
     }
 
     @Test
-    void withoutAStoreThatKeepsThem_allIsForced() throws Exception {
+    void withoutADurableStore_everyWriteIsForced() throws Exception {
         try (AuditLog log = directory.open()) {
             log.append(event("a"));
             log.write(event("b"));
@@ -223,22 +233,25 @@ class UnforcedLinesTest {
         }
     }
 
-    /** A disk that failed may have dropped what it had not written, and report it only once. */
+    /**
+     * After an I/O error, the kernel may discard pages that it has not written to disk yet. The log must therefore
+     * write its unforced lines again.
+     */
     @Test
-    void afterAFailure_theyAreWrittenAgain() throws Exception {
+    void afterAWriteFailure_unforcedLinesAreRewritten() throws Exception {
         try (AuditLog log = directory.open(AuditEnd.NONE)) {
             log.append(event("a"));
             log.write(event("b"));
-            Path away = temp.resolve("away");
-            Files.move(directory.file(1), away);
+            Path moved = temp.resolve("away");
+            Files.move(directory.file(1), moved);
             assertThatThrownBy(() -> log.write(event("lost"))).isInstanceOf(IOException.class);
-            byte[] file = Files.readAllBytes(away);
+            byte[] file = Files.readAllBytes(moved);
             Arrays.fill(file, (int) log.end().unforced().get(0).position(), file.length, (byte) 0);
-            Files.write(away, file);
-            Files.move(away, directory.file(1));
+            Files.write(moved, file);
+            Files.move(moved, directory.file(1));
             log.write(event("c"));
             assertThat(directory.words()).containsExactly("a", "b", "c");
-            assertThat(directory.verify(log.head())).isEqualTo("fits");
+            assertThat(directory.verify(log.head())).isEqualTo("ok");
         }
     }
 }

@@ -13,33 +13,34 @@ import io.rollcall.v1.HeartbeatResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A unary call through a {@link HoldingInterceptor}, without a network. */
+/** An in-memory unary call that runs through an {@link AwaitOwnerInterceptor}. */
 public final class HeldCall<R> extends ServerCall<HeartbeatRequest, HeartbeatResponse> {
-    private final CompletableFuture<R> answer = new CompletableFuture<>();
+    private final CompletableFuture<R> result = new CompletableFuture<>();
 
     private HeldCall() {}
 
-    /** Returns the answer of the service, which is asked once for each attempt. */
-    public static <R> CompletableFuture<R> through(HoldingInterceptor holding, Supplier<CompletableFuture<R>> service) {
+    /** Runs a call through the interceptor and returns its result. The service is invoked once per attempt. */
+    public static <R> CompletableFuture<R> through(
+            AwaitOwnerInterceptor interceptor, Supplier<CompletableFuture<R>> service) {
         HeldCall<R> call = new HeldCall<>();
-        Context.current().withValue(CurrentCall.KEY, CallIdentity.GATEWAY).run(() -> holding.interceptCall(
-                        call, new Metadata(), (attempt, headers) -> {
-                            service.get().whenComplete((found, failure) -> {
-                                if (failure == null) {
-                                    call.answer.complete(found);
-                                } else {
-                                    attempt.close(Status.UNKNOWN.withCause(failure), new Metadata());
-                                }
-                            });
-                            return new ServerCall.Listener<>() {};
-                        })
+        Context.current().withValue(CurrentCall.KEY, CallIdentity.GATEWAY).run(() -> interceptor
+                .interceptCall(call, new Metadata(), (attempt, headers) -> {
+                    service.get().whenComplete((value, failure) -> {
+                        if (failure == null) {
+                            call.result.complete(value);
+                        } else {
+                            attempt.close(Status.UNKNOWN.withCause(failure), new Metadata());
+                        }
+                    });
+                    return new ServerCall.Listener<>() {};
+                })
                 .onHalfClose());
-        return call.answer;
+        return call.result;
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-        answer.completeExceptionally(status.asException());
+        result.completeExceptionally(status.asException());
     }
 
     @Override

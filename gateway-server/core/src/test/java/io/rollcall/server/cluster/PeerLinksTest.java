@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** A firewall that refuses connections looks like a process that is gone; only a connection that was open tells them apart. */
+/**
+ * Verifies that a peer gateway is reported as disconnected only after an established connection has closed. A refused
+ * connection attempt does not prove that the peer has exited, because a firewall can refuse connections too.
+ */
 class PeerLinksTest implements PeerLinks.Membership {
     private static final PeerAddress CLOSED = new PeerAddress(new HostPort("127.0.0.1", 1), "b");
 
@@ -21,7 +24,7 @@ class PeerLinksTest implements PeerLinks.Membership {
     private Set<PeerAddress> running = Set.of(CLOSED);
 
     @Test
-    void aGatewayThatWasNeverReached_isReportedAsSilent_notAsGone() {
+    void aPeerThatWasNeverReached_isReportedAsUnresponsive_notAsDisconnected() {
         TestTicker ticker = new TestTicker();
         try (PeerLinks peers = new PeerLinks(
                 this,
@@ -30,20 +33,20 @@ class PeerLinksTest implements PeerLinks.Membership {
                         .build(),
                 ticker::nanos)) {
             for (int second = 0; second < 11; second++) {
-                peers.look();
-                assertThat(peers.silentFor(Duration.ofSeconds(10))).isEmpty();
+                peers.checkPeers();
+                assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).isEmpty();
                 ticker.advance(Duration.ofSeconds(1));
             }
-            assertThat(peers.silentFor(Duration.ofSeconds(10))).containsExactly("127.0.0.1:1");
+            assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).containsExactly("127.0.0.1:1");
             running = Set.of();
-            peers.look();
-            assertThat(peers.silentFor(Duration.ofSeconds(10))).isEmpty();
+            peers.checkPeers();
+            assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).isEmpty();
         }
         assertThat(broken).isEmpty();
     }
 
     @Override
-    public Optional<PeerAddress> of(NamespaceName namespace) {
+    public Optional<PeerAddress> ownerOf(NamespaceName namespace) {
         return running.stream().findFirst();
     }
 
@@ -53,7 +56,7 @@ class PeerLinksTest implements PeerLinks.Membership {
     }
 
     @Override
-    public void broke(PeerAddress peer) {
+    public void onDisconnect(PeerAddress peer) {
         broken.add(peer);
     }
 }

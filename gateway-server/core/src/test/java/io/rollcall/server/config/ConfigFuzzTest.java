@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whatever stands in a configuration file: it is a configuration, or a list of mistakes. In the normal run only the
- * inputs kept beside are tried; with {@code JAZZER_FUZZ=1} new ones are made.
+ * Verifies that parsing an arbitrary configuration file yields either a valid configuration or a list of errors. A
+ * normal test run only replays the saved fuzzing inputs. Set {@code JAZZER_FUZZ=1} to generate new inputs.
  */
 @Tag("fuzz")
 class ConfigFuzzTest {
@@ -27,8 +27,8 @@ class ConfigFuzzTest {
             GatewayConfig config = ConfigReader.read(file, Map.of());
             assertThat(config.quotas()).hasSameSizeAs(config.identity().namespaces());
             assertThat(config.get(Setting.NODE_TIMEOUT)).isGreaterThan(config.get(Setting.HEARTBEAT_INTERVAL));
-        } catch (ConfigException mistakes) {
-            assertThat(mistakes.getMessage()).isNotBlank();
+        } catch (ConfigException invalid) {
+            assertThat(invalid.getMessage()).isNotBlank();
         }
     }
 
@@ -37,8 +37,8 @@ class ConfigFuzzTest {
         String text = data.consumeRemainingAsString();
         try {
             assertThat(Durations.parse(Durations.format(Durations.parse(text)))).isEqualTo(Durations.parse(text));
-        } catch (IllegalArgumentException mistake) {
-            assertThat(mistake.getMessage()).isNotBlank();
+        } catch (IllegalArgumentException invalid) {
+            assertThat(invalid.getMessage()).isNotBlank();
         }
     }
 }

@@ -13,18 +13,18 @@ class DurationsTest {
 
     @ParameterizedTest
     @CsvSource({"250ms, 250", "4s, 4000", "1.5s, 1500", "5m, 300000", "1h, 3600000", "30d, 2592000000", "0s, 0"})
-    void areWritten_withAUnit(String text, long millis) {
+    void numberWithUnit_isParsed(String text, long millis) {
         assertThat(Durations.parse(text)).isEqualTo(Duration.ofMillis(millis));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "-1s", "1 s", "1S", "9999999999s", "PT5S"})
-    void anythingElse_isRefused(String text) {
+    void invalidText_isRejected(String text) {
         assertThatThrownBy(() -> Durations.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void areShown_inTheLargestWholeUnit() {
+    void format_usesTheLargestWholeUnit() {
         assertThat(Durations.format(Duration.ofSeconds(300))).isEqualTo("5m");
         assertThat(Durations.format(Duration.ofMillis(1500))).isEqualTo("1500ms");
         assertThat(Durations.format(Duration.ofDays(30))).isEqualTo("30d");

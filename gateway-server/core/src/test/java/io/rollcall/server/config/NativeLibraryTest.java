@@ -10,9 +10,13 @@ class NativeLibraryTest {
     private final NativeLibrary library =
             new NativeLibrary("Tests", List.of("rollcall.test.workdir", "rollcall.test.other"));
 
-    /** As netty's loader throws it: a summary, the names that it tried in it, and the reason below the first. */
+    /**
+     * Simulates a failure of Netty's native library loader. The loader tries several library names and then throws a
+     * single exception, which contains one suppressed error per name. The reported root cause must come from the first
+     * suppressed error.
+     */
     @Test
-    void theFirstReason_isToldWithTheDirectoryAndItsSwitch() {
+    void failure_reportsTheRootCauseAndTheTemporaryDirectory() {
         UnsatisfiedLinkError first = new UnsatisfiedLinkError("could not load: one");
         first.initCause(new FileSystemException("/tmp/one.so", null, "Not a directory"));
         first.addSuppressed(new UnsatisfiedLinkError("no one in java.library.path"));
@@ -24,13 +28,13 @@ class NativeLibraryTest {
                 .hasCause(summary)
                 .hasMessageContaining("the native library of Tests cannot be loaded"
                         + " (java.nio.file.FileSystemException: /tmp/one.so: Not a directory)")
-                .hasMessageContaining(System.getProperty("java.io.tmpdir") + " (java.io.tmpdir)")
+                .hasMessageContaining(System.getProperty("java.io.tmpdir") + ", which must exist")
                 .hasMessageContaining("-Djava.io.tmpdir=DIR")
                 .hasMessageNotContaining("rollcall.test");
     }
 
     @Test
-    void itsOwnSwitches_areToldWhereTheyWereGiven() {
+    void failure_listsTheLibraryPropertiesThatAreSet() {
         System.setProperty("rollcall.test.workdir", "/nowhere");
         try {
             assertThat(library.failure(new UnsatisfiedLinkError("x\ny")))

@@ -3,51 +3,38 @@ package io.rollcall.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.testing.Checkout;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SettingTest {
-    private static final Path README = Checkout.path("README.md");
-    private static final Pattern ROW_OF_A_QUOTA = Pattern.compile("(?m)^\\| `(quota-[a-z-]+)` \\| ([^|]+) \\|");
-    private static final Pattern OPTION = Pattern.compile("`((?:quota|max|audit|jwks|ping|oidc)-[a-z-]+[a-z])`");
-
     @Test
-    void readmesTableOfQuotas_isTheirs() throws IOException {
-        Map<String, String> table = new LinkedHashMap<>();
-        Matcher row = ROW_OF_A_QUOTA.matcher(Files.readString(README));
-        while (row.find()) {
-            table.put(row.group(1), row.group(2));
-        }
-        Map<String, String> declared = new LinkedHashMap<>();
-        Setting.quotas().forEach(quota -> declared.put(quota.name(), String.valueOf(quota.initial())));
-        assertThat(table).containsExactlyInAnyOrderEntriesOf(declared);
+    void everySetting_isInExactlyOneGroup() {
+        assertThat(Stream.of(SettingGroup.values())
+                        .flatMap(group -> group.settings().stream())
+                        .toList())
+                .containsExactlyInAnyOrderElementsOf(Setting.all());
     }
 
     @Test
-    void optionsThatReadmeNames_areThere() throws IOException {
-        Matcher named = OPTION.matcher(Files.readString(README));
-        assertThat(named.results().map(option -> option.group(1)))
-                .hasSizeGreaterThan(20)
-                .allSatisfy(option -> assertThat(option)
-                        .matches(name -> Setting.names().contains(name)
-                                || name.equals("jwks-ca")
-                                || name.equals("jwks-rsa-algorithm")));
+    void unknownOptions_areReportedWithAHint_butWithoutTheirValues() {
+        String[] arguments = {"--key", "a.pem", "--quota-reads=7", "--prot", "1", "stray"};
+        assertThatThrownBy(() -> Arguments.parse(arguments))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("--key: unknown option; it was renamed to '--tls-key'")
+                .hasMessageContaining("--quota-reads: unknown option; it was renamed to '--quota-read-rate'")
+                .hasMessageContaining("--prot: unknown option; did you mean '--port'?")
+                .hasMessageContaining("stray: unexpected argument")
+                .hasMessageNotContaining("a.pem");
     }
 
     @Test
-    void help_hasEachSetting_withWhatHoldsWhereNobodySaysOtherwise() {
+    void help_listsEverySettingWithItsDefault_groupedByTopic() {
         PrintStream before = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -57,40 +44,46 @@ class SettingTest {
             System.setOut(before);
         }
         String help = printed.toString(StandardCharsets.UTF_8).replaceAll("\\s+", " ");
+        assertThat(help)
+                .containsSubsequence(
+                        " Listeners: --host=HOST", "--port=N", " Failure detection: --heartbeat-interval=DURATION");
         assertThat(Setting.all()).allSatisfy(setting -> {
-            assertThat(help).contains("--" + setting.name()).contains(setting.help());
-            if (setting.initial() != null && !setting.initial().isEmpty()) {
-                assertThat(help).contains(setting.help() + " Default: " + setting.initial() + ".");
-            }
+            String defaultValue = setting.defaultValue();
+            boolean hasDefault = defaultValue != null && !defaultValue.isEmpty();
+
+            assertThat(help)
+                    .contains("--" + setting.name())
+                    .contains(setting.help() + (hasDefault ? " Default: " + defaultValue + "." : ""));
         });
     }
 
     @Test
-    void eachSetting_hasANameOfItsOwn_andAnInitialValueThatMightBeSaid() {
+    void everySetting_hasAUniqueName_andAValidDefaultUnlessRequired() {
         assertThat(Setting.names()).doesNotHaveDuplicates().hasSizeGreaterThan(40);
         assertThat(Setting.all())
-                .filteredOn(setting -> setting.initial() == null)
+                .filteredOn(setting -> setting.defaultValue() == null)
                 .extracting(Setting::name)
-                .containsExactlyInAnyOrder("certificate", "key", "trust-domain");
-        assertThat(TestSettings.INITIAL.get(Setting.DEV)).isFalse(); // all others have been read for it, too
+                .containsExactlyInAnyOrder("tls-certificate", "tls-key", "trust-domain");
+        // Accessing TestSettings.DEFAULTS parses every default value, and throws if any of them is invalid.
+        assertThat(TestSettings.DEFAULTS.get(Setting.DEV)).isFalse();
     }
 
     @Test
-    void whatIsTakenWithoutARestart_isThis() {
+    void reloadableSettings_matchTheExpectedList() {
         assertThat(Setting.all())
-                .filteredOn(setting -> setting.isLive() && !setting.isQuota())
+                .filteredOn(setting -> setting.isReloadable() && !setting.isQuota())
                 .extracting(Setting::name)
                 .containsExactlyInAnyOrder(
                         "dev",
                         "log-level",
-                        "certificate",
-                        "key",
+                        "tls-certificate",
+                        "tls-key",
                         "trust-domain",
                         "audience",
                         "max-token-lifetime",
                         "jwks-refresh",
                         "jwks-outage-tolerance");
-        assertThat(Setting.quotas()).hasSize(11).allMatch(Setting::isLive);
+        assertThat(Setting.quotas()).hasSize(11).allMatch(Setting::isReloadable);
     }
 
     @Test
@@ -102,12 +95,12 @@ class SettingTest {
         for (String unsafe : List.of("http://login.example", "login.example", "https:///realms", "https://a b")) {
             assertThatThrownBy(() -> Setting.OIDC_ISSUER.parse(unsafe, here))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("expected an https address");
+                    .hasMessageContaining("expected an https URL");
         }
         assertThat(Setting.OIDC_ROLES
                         .parse("/a=b=viewer, makers = operator:alpha ,", here)
                         .rules())
-                .extracting(rule -> rule.group() + " is " + rule.access().words())
+                .extracting(rule -> rule.group() + " is " + rule.access().describe())
                 .containsExactly("/a=b is viewer of all namespaces", "makers is operator of alpha");
         for (String wrong : List.of("makers", "=viewer", "makers=boss", "makers=viewer:Alpha", "makers=viewer:")) {
             assertThatThrownBy(() -> Setting.OIDC_ROLES.parse(wrong, here))

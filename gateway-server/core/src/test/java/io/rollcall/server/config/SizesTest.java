@@ -11,13 +11,13 @@ class SizesTest {
 
     @ParameterizedTest
     @CsvSource({"512B, 512", "64KiB, 65536", "16MiB, 16777216", "2GiB, 2147483648", "0B, 0"})
-    void areWritten_withAUnit(String text, long bytes) {
+    void numberWithUnit_isParsed(String text, long bytes) {
         assertThat(Sizes.parse(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "KiB", "-1B", "1 KiB", "1kib", "1KB", "1.5MiB", "9999999999B"})
-    void anythingElse_isRefused(String text) {
+    void invalidText_isRejected(String text) {
         assertThatThrownBy(() -> Sizes.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

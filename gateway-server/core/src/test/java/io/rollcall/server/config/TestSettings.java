@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Settings for tests, without a file. */
+/** Provides settings for tests that have no configuration file. */
 public final class TestSettings {
-    /** What holds where nobody says otherwise; what must be said is not among them. */
-    public static final Settings INITIAL = initial();
+    /** The default values of all settings. Required settings have no default and are absent. */
+    public static final Settings DEFAULTS = defaults();
 
     private TestSettings() {}
 
-    private static Settings initial() {
+    private static Settings defaults() {
         Map<Setting<?>, Object> values = new HashMap<>();
         for (Setting<?> setting : Setting.all()) {
-            String text = setting.initial();
+            String text = setting.defaultValue();
             if (text != null) {
                 values.put(setting, setting.parse(text, Path.of("").toAbsolutePath()));
             }

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What administrators decide, over a real store; alpha is configured with 20 nodes. */
+/**
+ * Tests the console actions that block a certificate or override a quota, using a real store. The namespace alpha has a
+ * configured quota of 20 nodes.
+ */
 class AdmissionConsoleTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NodeCaller NODE = new NodeCaller(ALPHA, NodeId.of(7));
@@ -38,7 +41,7 @@ class AdmissionConsoleTest {
     @TempDir
     private Path dir;
 
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> notifications = new ArrayList<>();
     private SqliteConsoleStore store;
     private StoredCertificateBlocks blocks;
     private StoredQuotaOverrides overrides;
@@ -49,7 +52,7 @@ class AdmissionConsoleTest {
     void open() throws IOException {
         store = SqliteConsoleStore.open(dir);
         blocks = new StoredCertificateBlocks(store);
-        blocks.onChange(namespace -> heard.add(namespace + " " + blocks.contains(NODE, "1f2e")));
+        blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
         overrides = new StoredQuotaOverrides(store);
         quotas = new NamespaceQuotas(Map.of(ALPHA, nodes(20)), overrides);
         overrides.onChange(namespace -> quotas.refresh());
@@ -66,18 +69,18 @@ class AdmissionConsoleTest {
         open();
     }
 
-    private static Settings nodes(int most) {
-        return TestSettings.INITIAL.with(Setting.QUOTA_NODES, most);
+    private static Settings nodes(int max) {
+        return TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, max);
     }
 
-    private int mostNodes() {
+    private int maxNodes() {
         return quotas.of(ALPHA).get(Setting.QUOTA_NODES);
     }
 
     @Test
-    void aBlock_isInForceWhenItIsHeardOf_andAfterARestart_untilItIsLifted() throws Exception {
+    void aBlock_appliesBeforeListenersRun_andSurvivesRestartsUntilRemoved() throws Exception {
         admission.block(ANA, CERTIFICATE, "stolen");
-        assertThat(heard).containsExactly("alpha true");
+        assertThat(notifications).containsExactly("alpha true");
         assertThat(blocks.contains(NODE, "1f2f")).isFalse();
         assertThat(blocks.contains(new NodeCaller(ALPHA, NodeId.of(8)), "1f2e")).isFalse();
 
@@ -86,32 +89,32 @@ class AdmissionConsoleTest {
         assertThat(admission.blocks()).singleElement().satisfies(block -> {
             assertThat(block.certificate()).isEqualTo(CERTIFICATE);
             assertThat(block.by()).isEqualTo("ana");
-            assertThat(block.because()).isEqualTo("stolen");
+            assertThat(block.reason()).isEqualTo("stolen");
         });
-        assertRefused("it is blocked already, by ana", () -> admission.block(ANA, CERTIFICATE, "again"));
+        assertRefused("the certificate was already blocked by ana", () -> admission.block(ANA, CERTIFICATE, "again"));
 
         admission.unblock(CERTIFICATE);
-        assertThat(heard).last().isEqualTo("alpha false");
+        assertThat(notifications).last().isEqualTo("alpha false");
         restart();
         assertThat(admission.blocks()).isEmpty();
-        assertRefused("it is not blocked", () -> admission.unblock(CERTIFICATE));
+        assertRefused("the certificate is not blocked", () -> admission.unblock(CERTIFICATE));
     }
 
     @Test
-    void blocks_areOfKnownNamespaces_andLimited() throws Exception {
+    void blocks_requireAKnownNamespace_andAreLimited() throws Exception {
         assertRefused(
-                "there is no namespace alhpa",
+                "there is no namespace named alhpa",
                 () -> admission.block(ANA, new MemberCertificate("alhpa/node/7", "1f"), "typo"));
-        AdmissionConsole quick = new AdmissionConsole(
+        AdmissionConsole diskless = new AdmissionConsole(
                 new StoredCertificateBlocks(new DisklessStore()), overrides, quotas, Clock.systemUTC());
-        for (int serial = 1; serial <= AdmissionConsole.MOST_BLOCKS; serial++) {
-            quick.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
+        for (int serial = 1; serial <= AdmissionConsole.MAX_BLOCKS; serial++) {
+            diskless.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
         }
         MemberCertificate another = new MemberCertificate("alpha/node/8", "1f2e");
-        assertRefused("use the namespace's revocation list", () -> quick.block(ANA, another, "one more"));
+        assertRefused("revoke this certificate in the namespace's CRL", () -> diskless.block(ANA, another, "one more"));
     }
 
-    /** Takes any number of records without waiting for a disk. */
+    /** A store that discards all writes, so that the test does not wait for the disk. */
     private static final class DisklessStore implements ConsoleStore {
         @Override
         public Map<String, String> all(Kind kind, Listener listener) {
@@ -125,53 +128,69 @@ class AdmissionConsoleTest {
         public void remove(Kind kind, String key) {}
     }
 
-    /** Planted bug: a reload of the configuration forgets what was changed. */
+    /** Verifies that a quota override made in the console survives both a configuration reload and a restart. */
     @Test
-    void aChangedQuota_holds_acrossRestartsAndReloads_untilItIsRestored() throws Exception {
+    void aQuotaOverride_survivesRestartsAndReloads_untilItIsRemoved() throws Exception {
         admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot");
-        assertThat(mostNodes()).isEqualTo(5);
-        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READS)).isEqualTo(500);
+        assertThat(maxNodes()).isEqualTo(5);
+        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
         quotas.replace(Map.of(ALPHA, nodes(30)));
-        assertThat(mostNodes()).isEqualTo(5);
+        assertThat(maxNodes()).isEqualTo(5);
         assertThat(quotas.configured(ALPHA).get(Setting.QUOTA_NODES)).isEqualTo(30);
         restart();
-        assertThat(mostNodes()).isEqualTo(5);
+        assertThat(maxNodes()).isEqualTo(5);
 
         admission.restoreQuota("alpha", "quota-nodes");
-        assertThat(mostNodes()).isEqualTo(20);
+        assertThat(maxNodes()).isEqualTo(20);
         restart();
-        assertThat(mostNodes()).isEqualTo(20);
-        assertRefused("the configured value is in force", () -> admission.restoreQuota("alpha", "quota-nodes"));
+        assertThat(maxNodes()).isEqualTo(20);
+        assertRefused(
+                "the quota has no console override to remove", () -> admission.restoreQuota("alpha", "quota-nodes"));
     }
 
     @Test
-    void whatTheConfigurationRefuses_isRefusedWithTheSameWords() throws Exception {
+    void anInvalidQuota_isRefusedWithTheSameMessageAsInTheConfiguration() throws Exception {
         assertRefused(
-                "quota-nodes: '0' (expected a number in 1..10000000)",
+                "quota-nodes: '0' (expected a number from 1 to 10000000)",
                 () -> admission.changeQuota(ANA, "alpha", "quota-nodes", "0", ""));
         assertRefused(
-                "quota-unread: '64' (expected a size such as 64KiB or 16MiB)",
-                () -> admission.changeQuota(ANA, "alpha", "quota-unread", "64", ""));
-        assertRefused("there is no quota port", () -> admission.changeQuota(ANA, "alpha", "port", "1", ""));
-        assertThat(mostNodes()).isEqualTo(20);
+                "quota-buffered-bytes: '64' (expected a size such as 64KiB or 16MiB)",
+                () -> admission.changeQuota(ANA, "alpha", "quota-buffered-bytes", "64", ""));
+        assertRefused("there is no quota named port", () -> admission.changeQuota(ANA, "alpha", "port", "1", ""));
+        assertThat(maxNodes()).isEqualTo(20);
     }
 
     @Test
-    void aStoredValueThatIsNotPossibleAnyMore_leavesTheConfiguredOne() throws Exception {
+    void anInvalidStoredOverride_fallsBackToTheConfiguredValue() throws Exception {
         overrides.put(new QuotaChange("alpha", "quota-nodes", "1000000000000", "ana", Instant.EPOCH, ""));
-        overrides.put(new QuotaChange("alpha", "quota-reads", "7", "ana", Instant.EPOCH, ""));
-        assertThat(mostNodes()).isEqualTo(20);
-        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READS)).isEqualTo(7);
+        overrides.put(new QuotaChange("alpha", "quota-read-rate", "7", "ana", Instant.EPOCH, ""));
+        assertThat(maxNodes()).isEqualTo(20);
+        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(7);
+    }
+
+    @Test
+    void overrideStoredUnderAFormerName_stillApplies_andCanBeRemoved() throws Exception {
+        store.put(ConsoleStore.Kind.QUOTA_CHANGE, "alpha/quota-reads", """
+                {"namespace":"alpha","quota":"quota-reads","value":"7","by":"ana","at":"2026-12-01T00:00:00Z","because":"test"}""");
+        restart();
+        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(7);
+        assertThat(overrides.find("alpha", "quota-read-rate"))
+                .contains(new QuotaChange(
+                        "alpha", "quota-read-rate", "7", "ana", Instant.parse("2026-12-01T00:00:00Z"), "test"));
+
+        overrides.remove("alpha", "quota-read-rate");
+        restart();
+        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
     }
 
     private interface Action {
         void run() throws IOException, ActionRefusedException;
     }
 
-    private static void assertRefused(String why, Action action) {
+    private static void assertRefused(String expectedMessage, Action action) {
         assertThatThrownBy(action::run)
                 .isInstanceOf(ActionRefusedException.class)
                 .hasMessageStartingWith("Nothing was changed: ")
-                .hasMessageContaining(why);
+                .hasMessageContaining(expectedMessage);
     }
 }

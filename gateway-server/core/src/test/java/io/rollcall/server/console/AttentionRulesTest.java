@@ -2,12 +2,12 @@ package io.rollcall.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
-import io.rollcall.server.liveness.MassSilence;
-import io.rollcall.server.registry.DecidedNamespace;
+import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.StoreHealth;
+import io.rollcall.server.registry.SynchronousNamespace;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,49 +17,52 @@ class AttentionRulesTest {
     private static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
 
     @Test
-    void t5_manySilentAtOnce_areShown_withWhatTheGatewayDoes_andWhatToDo() {
+    void t5_aMassFailure_isShownWithConsequenceAndRemedy() {
         assertThat(AttentionRules.of(
                         NamespaceState.empty(NOW),
-                        Optional.of(new MassSilence(NOW, 12, 40, 9)),
+                        Optional.of(new MassFailure(NOW, 12, 40, 9)),
                         Optional.empty(),
                         List.of()))
                 .singleElement()
                 .satisfies(attention -> {
                     assertThat(attention.severity()).isEqualTo(Severity.PROBLEM);
-                    assertThat(attention.what()).isEqualTo("12 of 40 nodes fell silent at once");
+                    assertThat(attention.summary())
+                            .isEqualTo("12 of 40 nodes stopped sending heartbeats at the same time");
                     assertThat(attention.since()).isEqualTo(NOW);
-                    assertThat(attention.toString()).contains("9 are waiting").contains("look at the network");
+                    assertThat(attention.toString())
+                            .contains("9 of them have exceeded node-timeout")
+                            .contains("check the network");
                 });
     }
 
     @Test
-    void d3_aStoreThatCannotBeWritten_isShown_withWhatToDo() {
-        StoreHealth.Failure full = new StoreHealth.Failure(NOW, "no room on the disk; make room there");
+    void d3_anUnwritableStore_isShownWithARemedy() {
+        StoreHealth.Failure full = new StoreHealth.Failure(NOW, "the disk is full; free up space");
         assertThat(AttentionRules.of(NamespaceState.empty(NOW), Optional.empty(), Optional.of(full), List.of()))
                 .singleElement()
                 .satisfies(attention -> {
-                    assertThat(attention.what()).isEqualTo("changes cannot be stored");
+                    assertThat(attention.summary()).isEqualTo("changes cannot be stored");
                     assertThat(attention.since()).isEqualTo(NOW);
-                    assertThat(attention.toString()).contains("make room there");
+                    assertThat(attention.toString()).contains("free up space");
                 });
     }
 
     @Test
-    void b4_aFounderLostBeforeAnybodyLed_isShown() {
-        DecidedNamespace alpha = new DecidedNamespace();
+    void b4_aBootstrapNodeLostBeforeAnyLeaderReport_isShown() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
         alpha.register(1, 11);
         alpha.register(2, 22);
         assertThat(shown(alpha)).isEmpty();
         alpha.expire(1);
         assertThat(shown(alpha))
-                .containsExactly("the founder was lost before anybody reported a leader", "1 node failed");
+                .containsExactly("the bootstrap node was lost before any leader was reported", "1 node failed");
         alpha.report(2, 22, 2, 1);
         assertThat(shown(alpha)).containsExactly("1 node failed");
     }
 
     @Test
     void l2_aSecondClaimantOfATerm_isShown() {
-        DecidedNamespace alpha = new DecidedNamespace();
+        SynchronousNamespace alpha = new SynchronousNamespace();
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.report(1, 11, 1, 7);
@@ -69,22 +72,22 @@ class AttentionRulesTest {
 
     @Test
     void l3_aTermWithoutALeader_isShown() {
-        DecidedNamespace alpha = new DecidedNamespace();
+        SynchronousNamespace alpha = new SynchronousNamespace();
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.report(1, 11, 1, 7);
         alpha.expire(1);
-        assertThat(shown(alpha)).containsExactly("no leader since term 7", "1 node failed");
+        assertThat(shown(alpha)).containsExactly("the cluster has had no leader since term 7", "1 node failed");
     }
 
-    private static List<String> shown(DecidedNamespace namespace) {
+    private static List<String> shown(SynchronousNamespace namespace) {
         return AttentionRules.of(namespace.state(), Optional.empty(), Optional.empty(), List.of()).stream()
-                .map(Attention::what)
+                .map(Issue::summary)
                 .toList();
     }
 
     @Test
-    void aQuietNamespace_needsNoAttention() {
+    void anEmptyNamespace_needsNoAttention() {
         assertThat(AttentionRules.of(NamespaceState.empty(NOW), Optional.empty(), Optional.empty(), List.of()))
                 .isEmpty();
     }

@@ -6,9 +6,9 @@ import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,7 @@ class HeartbeatRecorderTest {
     private final TestClock clock = new TestClock(NOON);
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
     private final HeartbeatRecorder recorder = new HeartbeatRecorder(
             leases,
             (namespace, node) -> alpha.state().node(node).map(Node::session).orElse(null),
@@ -31,44 +31,44 @@ class HeartbeatRecorderTest {
             clock);
 
     @BeforeEach
-    void oneNode() {
+    void registerOneNode() {
         alpha.register(1, 11);
-        leases.decides(ALPHA, alpha.state(), Tenure.FOREVER);
+        leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
     }
 
     @Test
-    void heartbeats_areRecordedFromTheFirstLookOn_eachOnce() {
-        pass(Duration.ofSeconds(5));
-        beat();
-        pass(Duration.ofSeconds(2));
+    void heartbeats_areRecordedOnceEach_startingWithTheFirstRead() {
+        advance(Duration.ofSeconds(5));
+        sendHeartbeat();
+        advance(Duration.ofSeconds(2));
         assertThat(recorder.of(ALPHA, NODE_1).since()).isEqualTo(NOON.plusSeconds(7));
         for (int round = 0; round < 8; round++) {
-            pass(Duration.ofMillis(250));
-            recorder.look();
+            advance(Duration.ofMillis(250));
+            recorder.poll();
         }
-        beat();
-        recorder.look();
-        pass(Duration.ofSeconds(3));
-        recorder.look();
+        sendHeartbeat();
+        recorder.poll();
+        advance(Duration.ofSeconds(3));
+        recorder.poll();
         assertThat(recorder.of(ALPHA, NODE_1).times()).containsExactly(NOON.plusSeconds(5), NOON.plusSeconds(9));
     }
 
     @Test
-    void theRecording_endsAnHourAfterTheLastLook() {
+    void aRecording_expiresAnHourAfterTheLastRead() {
         recorder.of(ALPHA, NODE_1);
-        pass(Duration.ofMinutes(50));
-        recorder.look(); // does not prolong it
-        pass(Duration.ofMinutes(11));
-        recorder.look();
-        beat();
+        advance(Duration.ofMinutes(50));
+        recorder.poll(); // polling does not postpone the time at which recording stops
+        advance(Duration.ofMinutes(11));
+        recorder.poll();
+        sendHeartbeat();
         assertThat(recorder.of(ALPHA, NODE_1).since()).isEqualTo(NOON.plus(Duration.ofMinutes(61)));
     }
 
-    private void beat() {
-        assertThat(leases.beat(ALPHA, NODE_1, 11)).isCompletedWithValue(true);
+    private void sendHeartbeat() {
+        assertThat(leases.renew(ALPHA, NODE_1, 11)).isCompletedWithValue(true);
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         ticker.advance(time);
         clock.advance(time);
     }

@@ -19,7 +19,7 @@ class OverviewConsoleTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
 
     @Test
-    void cells_areMadeOnceForEachState_andFollowTheNextOne() throws Exception {
+    void cells_areCachedPerState_andRebuiltAfterAChange() throws Exception {
         LastHour lastHour = new LastHour(1 << 20, Clock.systemUTC());
         try (Registry registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
@@ -36,7 +36,7 @@ class OverviewConsoleTest {
             assertThat(cells.firstId(1)).isEqualTo(5);
             assertThat(cells.state(1)).isEqualTo(NodeState.ACTIVE);
             assertThat(cells.hasLeader(0))
-                    .as("the founder leads until the first report")
+                    .as("the bootstrap node is the leader until the first leader report")
                     .isTrue();
             assertThat(console.cells("alpha", 1)).containsSame(cells);
             assertThat(console.cells("alpha", 2).orElseThrow().size()).isOne();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.server.failure.Patience;
+import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -14,7 +14,7 @@ import io.rollcall.server.registry.CommandOutcome;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,39 +22,44 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Administrators change a real registry. Nodes 1 and 2 are live. */
+/** Tests administrator actions against a real registry in which nodes 1 and 2 are live. */
 class RegistryActionsTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final Actor ANA = new Actor("ana", "10.4.7.2");
 
-    private final List<CallIdentity> onRecord = new ArrayList<>();
+    private final List<CallIdentity> auditedIdentities = new ArrayList<>();
     private Registry registry;
     private RegistryActions actions;
 
-    /** Remembers who asked for a change. */
-    private final class Names implements AuditSink {
+    /** An audit sink that captures the identity behind each change. */
+    private final class IdentityCapturingSink implements AuditSink {
         @Override
-        public void intend(List<CommandOutcome> outcomes) {
-            outcomes.forEach(outcome -> onRecord.add(outcome.identity()));
+        public void recordIntent(List<CommandOutcome> outcomes) {
+            outcomes.forEach(outcome -> auditedIdentities.add(outcome.identity()));
         }
 
         @Override
         public void retract() {}
 
         @Override
-        public void refused(CommandOutcome outcome) {}
+        public void recordRefusal(CommandOutcome outcome) {}
 
         @Override
         public void probe() {}
     }
 
     @BeforeEach
-    void twoNodes() throws Exception {
+    void registerTwoNodes() throws Exception {
         registry = Registry.open(
-                new ForgetfulStore(), new Names(), List.of(ALPHA), List.of(), Clock.systemUTC(), System::nanoTime);
+                new FakeRegistryStore(),
+                new IdentityCapturingSink(),
+                List.of(ALPHA),
+                List.of(),
+                Clock.systemUTC(),
+                System::nanoTime);
         Registrations.register(registry.of(ALPHA), 1, 11);
         Registrations.register(registry.of(ALPHA), 2, 22);
-        actions = new RegistryActions(registry, DistantRegistry.NONE, Patience.NONE, Clock.systemUTC());
+        actions = new RegistryActions(registry, RemoteRegistry.NONE, NoOwnerRetry.NONE, Clock.systemUTC());
     }
 
     @AfterEach
@@ -66,20 +71,20 @@ class RegistryActionsTest {
     void aRemovedNode_isGoneWhenTheCallReturns_andTheChangeNamesTheAdministrator() throws Exception {
         actions.removeNode(ANA, "alpha", 1);
         assertThat(state().node(NodeId.of(1))).isEmpty();
-        assertThat(onRecord).last().satisfies(identity -> {
+        assertThat(auditedIdentities).last().satisfies(identity -> {
             assertThat(identity.id()).isEqualTo("console/ana");
             assertThat(identity.address()).isEqualTo("10.4.7.2");
         });
         assertThatThrownBy(() -> actions.removeNode(ANA, "alpha", 1))
                 .isInstanceOf(ActionRefusedException.class)
-                .hasMessage("Node 1 is not there any more.");
+                .hasMessage("Node 1 no longer exists.");
     }
 
     @Test
-    void aReset_isRefusedWhileMembersLive_unlessForced_andOnceForEachEpoch() throws Exception {
+    void aReset_needsForceWhileNodesAreRunning_andWorksOncePerEpoch() throws Exception {
         assertThatThrownBy(() -> actions.resetBootstrap(ANA, "alpha", 1, false, "moved"))
                 .isInstanceOf(ActionRefusedException.class)
-                .hasMessageContaining("2 members live");
+                .hasMessageContaining("2 nodes are still running");
         actions.resetBootstrap(ANA, "alpha", 1, true, "moved");
         assertThat(state().bootstrap().epoch()).isEqualTo(2);
         assertThatThrownBy(() -> actions.resetBootstrap(ANA, "alpha", 1, true, "moved"))
@@ -88,7 +93,7 @@ class RegistryActionsTest {
     }
 
     @Test
-    void anUnknownNamespace_isNoDefect() {
+    void anUnknownNamespace_isRefusedWithoutAnInternalError() {
         assertThatThrownBy(() -> actions.removeNode(ANA, "no such name", 1)).isInstanceOf(ActionRefusedException.class);
     }
 

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.quota.NamespaceQuotas;
-import io.rollcall.server.testing.HeardAtTheGate;
+import io.rollcall.server.testing.RecordingIdentityListener;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -25,12 +25,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Chain and header in, caller out: as any face would ask, without a protocol. */
+/**
+ * Tests the authentication of a caller by its certificate chain and authorization header, independently of any
+ * protocol.
+ */
 class AuthenticatorTest {
     private static final String ADDRESS = "10.0.0.1:5000";
 
-    private final HeardAtTheGate heard = new HeardAtTheGate();
-    private final List<String> hungUp = new ArrayList<>();
+    private final RecordingIdentityListener listener = new RecordingIdentityListener();
+    private final List<String> disconnects = new ArrayList<>();
     private DevNamespace alpha;
     private DevNamespace beta;
     private TrustPolicies policies;
@@ -38,26 +41,26 @@ class AuthenticatorTest {
     private Authenticator authenticator;
 
     @BeforeEach
-    void mint(@TempDir Path directory) {
+    void setUp(@TempDir Path directory) {
         DevCerts certs = DevCerts.in(directory);
         certs.issue(NodeRange.of("alpha", 1, 1), NodeRange.of("beta", 1, 1));
         alpha = certs.namespace("alpha");
         beta = certs.namespace("beta");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
         policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
-        ClientTrust trust = new ClientTrust(policies, Clock.systemUTC());
+        ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
         NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
-        connections = new Connections(policies, quotas, trust, tokens, heard, Clock.systemUTC());
-        authenticator = new Authenticator(trust, connections, tokens, heard);
+        connections = new Connections(policies, quotas, trust, tokens, listener, Clock.systemUTC());
+        authenticator = new Authenticator(trust, connections, tokens, listener);
     }
 
     private @Nullable Connection open(X509Certificate... chain) {
-        return authenticator.opened(() -> chain, ADDRESS, () -> hungUp.add("hung up"));
+        return authenticator.opened(() -> chain, ADDRESS, () -> disconnects.add("disconnected"));
     }
 
-    private Connection open(Member member) {
-        Connection connection = open(member.credential().certificate());
+    private Connection open(DevCredentials credentials) {
+        Connection connection = open(credentials.credential().certificate());
         assertThat(connection).isNotNull();
         return connection;
     }
@@ -66,8 +69,8 @@ class AuthenticatorTest {
         return authenticator.authenticate(authenticator.identify(connection), List.of(authorization));
     }
 
-    private static String bearer(Member member) {
-        return "Bearer " + member.token();
+    private static String bearer(DevCredentials credentials) {
+        return "Bearer " + credentials.token();
     }
 
     private static void assertRefused(Refusal expected, Runnable call) {
@@ -77,7 +80,7 @@ class AuthenticatorTest {
     }
 
     @Test
-    void chainAndHeader_becomeTheCaller_andAnIdentityForTheRecord() {
+    void aChainAndHeader_yieldTheCallerAndItsAuditIdentity() {
         Authentication node = authenticate(open(alpha.node(1)), bearer(alpha.node(1)));
         assertThat(node.caller()).hasToString("alpha/node/1");
         assertThat(node.identity().id()).isEqualTo(alpha.name().node(1));
@@ -85,85 +88,91 @@ class AuthenticatorTest {
         assertThat(node.identity().tokenId()).isNotEmpty();
         Authentication operator = authenticate(open(alpha.operator()), bearer(alpha.operator()));
         assertThat(operator.caller()).hasToString("alpha/operator/admin");
-        assertThat(heard.events()).hasSize(4).contains("connected");
+        assertThat(listener.events()).hasSize(4).contains("connected");
     }
 
-    /** A heartbeat brings the same token each time: what was made of it is not made again. */
+    /**
+     * A node sends the same token with every heartbeat. Verifies that repeating a token returns the same Authentication
+     * object and does not notify the listener again.
+     */
     @Test
-    void theSameToken_isTheSameAuthentication() {
+    void theSameToken_reusesTheAuthentication() {
         Connection connection = open(alpha.node(1));
         assertThat(authenticate(connection, bearer(alpha.node(1))))
                 .isSameAs(authenticate(connection, bearer(alpha.node(1))));
         assertThat(authenticator.identify(connection)).isSameAs(authenticator.identify(connection));
-        assertThat(heard.events()).hasSize(2);
+        assertThat(listener.events()).hasSize(2);
     }
 
     @Test
-    void byTheCertificateAlone_thereIsNoToken() {
+    void certificateOnlyAuthentication_hasNoTokenId() {
         Authentication identified = authenticator.identify(open(alpha.node(1)));
         assertThat(identified.caller()).hasToString("alpha/node/1");
         assertThat(identified.identity().tokenId()).isEmpty();
-        authenticator.requireStill(identified);
+        authenticator.requireStillValid(identified);
     }
 
     @Test
-    void whoShowsNoMembersCertificate_isTold_andHasNoIdentity() {
+    void aMissingOrInvalidCertificate_isReported_andYieldsNoIdentity() {
         assertThat(open()).isNull();
         assertThat(open(alpha.issuer().authority())).isNull();
-        assertThat(heard.events()).hasSize(2).allSatisfy(event -> assertThat(event)
+        assertThat(listener.events()).hasSize(2).allSatisfy(event -> assertThat(event)
                 .startsWith("handshake CERTIFICATE_"));
         assertThat(connections.size()).isZero();
         assertRefused(Refusal.CERTIFICATE_REQUIRED, () -> authenticator.identify(null));
     }
 
     @Test
-    void theHeader_isOne_andAgreesWithTheCertificate() {
+    void theAuthorizationHeader_mustBeUnique_andMatchTheCertificate() {
         Connection connection = open(alpha.node(1));
-        String good = bearer(alpha.node(1));
+        String validHeader = bearer(alpha.node(1));
         assertRefused(Refusal.TOKEN_MISSING, () -> authenticate(connection));
         assertRefused(
                 Refusal.TOKEN_MISSING, () -> authenticator.authenticate(authenticator.identify(connection), null));
-        assertRefused(Refusal.TOKEN_MALFORMED, () -> authenticate(connection, good, good));
+        assertRefused(Refusal.TOKEN_MALFORMED, () -> authenticate(connection, validHeader, validHeader));
         assertRefused(Refusal.TOKEN_MALFORMED, () -> authenticate(connection, "Basic cm9sbDpjYWxs"));
-        assertRefused(Refusal.TOKEN_FOREIGN, () -> authenticate(connection, bearer(beta.node(1))));
-        assertThat(authenticate(connection, good).caller()).hasToString("alpha/node/1");
-        assertThat(hungUp).isEmpty();
+        assertRefused(Refusal.TOKEN_INVALID, () -> authenticate(connection, bearer(beta.node(1))));
+        assertThat(authenticate(connection, validHeader).caller()).hasToString("alpha/node/1");
+        assertThat(disconnects).isEmpty();
     }
 
     @Test
-    void whatIsWithdrawn_endsOpenStreams_andTheConnection_andNobodyElses() {
-        List<String> ends = new ArrayList<>();
+    void aRevocation_closesOnlyTheAffectedStreamsAndConnection() {
+        List<String> refusals = new ArrayList<>();
         Authentication node = authenticate(open(alpha.node(1)), bearer(alpha.node(1)));
         Authentication other = authenticate(open(beta.node(1)), bearer(beta.node(1)));
-        OpenStream open = authenticator.keep(
-                node, RequiredCredentials.CERTIFICATE_AND_TOKEN, why -> ends.add("open " + why.refusal()));
-        OpenStream closed = authenticator.keep(
-                node, RequiredCredentials.CERTIFICATE_AND_TOKEN, why -> ends.add("closed " + why.refusal()));
-        OpenStream others = authenticator.keep(
-                other, RequiredCredentials.CERTIFICATE_AND_TOKEN, why -> ends.add("other " + why.refusal()));
+        OpenStream open = authenticator.registerStream(
+                node, RequiredCredentials.CERTIFICATE_AND_TOKEN, reason -> refusals.add("open " + reason.refusal()));
+        OpenStream closed = authenticator.registerStream(
+                node, RequiredCredentials.CERTIFICATE_AND_TOKEN, reason -> refusals.add("closed " + reason.refusal()));
+        OpenStream otherStream = authenticator.registerStream(
+                other, RequiredCredentials.CERTIFICATE_AND_TOKEN, reason -> refusals.add("other " + reason.refusal()));
         closed.close();
         connections.sweep();
-        assertThat(ends).isEmpty();
+        assertThat(refusals).isEmpty();
 
         policies.remove(new NamespaceName("alpha"));
         connections.sweep();
-        assertThat(ends).containsOnly("open CREDENTIAL_WITHDRAWN");
-        assertThat(hungUp).containsOnly("hung up");
-        assertThat(open.isEnded()).isTrue();
-        assertThat(closed.isEnded()).isFalse();
-        assertThat(others.isEnded()).isFalse();
-        assertRefused(Refusal.CREDENTIAL_WITHDRAWN, () -> authenticator.requireStill(node));
-        assertRefused(Refusal.CREDENTIAL_WITHDRAWN, () -> authenticator.identify(node.connection()));
-        authenticator.requireStill(other);
+        assertThat(refusals).containsOnly("open CREDENTIAL_REVOKED");
+        assertThat(disconnects).containsOnly("disconnected");
+        assertThat(open.isAborted()).isTrue();
+        assertThat(closed.isAborted()).isFalse();
+        assertThat(otherStream.isAborted()).isFalse();
+        assertRefused(Refusal.CREDENTIAL_REVOKED, () -> authenticator.requireStillValid(node));
+        assertRefused(Refusal.CREDENTIAL_REVOKED, () -> authenticator.identify(node.connection()));
+        authenticator.requireStillValid(other);
     }
 
-    /** I2: a call that has waited goes on with credentials that are good now, and with those it came with. */
+    /**
+     * I2: a call waits if its namespace temporarily has no owning gateway. Afterward, the call may proceed only if its
+     * credentials are still valid and no newer token has been accepted on the same connection.
+     */
     @Test
-    void aCallThatHasWaited_goesOn_onlyWhileItsCredentialsAreTheLatestAndGood() {
+    void aWaitingCall_proceedsOnlyIfItsCredentialsAreCurrentAndValid() {
         Connection connection = open(alpha.node(1));
         CallIdentity waiting = authenticate(connection, bearer(alpha.node(1))).identity();
-        authenticator.requireStill(connection, waiting);
-        assertRefused(Refusal.NOT_READY, () -> authenticator.requireStill(null, waiting));
+        authenticator.requireStillValid(connection, waiting);
+        assertRefused(Refusal.NOT_READY, () -> authenticator.requireStillValid(null, waiting));
 
         String another = "Bearer "
                 + alpha.tokens()
@@ -171,47 +180,57 @@ class AuthenticatorTest {
                                 .specFor(alpha.node(1).credential().certificate())
                                 .claim("jti", "another"));
         CallIdentity later = authenticate(connection, another).identity();
-        assertRefused(Refusal.NOT_READY, () -> authenticator.requireStill(connection, waiting));
+        assertRefused(Refusal.NOT_READY, () -> authenticator.requireStillValid(connection, waiting));
 
         policies.remove(new NamespaceName("alpha"));
-        assertRefused(Refusal.CREDENTIAL_WITHDRAWN, () -> authenticator.requireStill(connection, later));
+        assertRefused(Refusal.CREDENTIAL_REVOKED, () -> authenticator.requireStillValid(connection, later));
     }
 
-    private void admitMeshByCertificate(boolean isAdmitted) {
-        TrustPolicy now = policies.find(new NamespaceName("alpha"));
+    private void allowDiscoveryWithoutToken(boolean isAllowed) {
+        TrustPolicy current = policies.find(new NamespaceName("alpha"));
         policies.put(new TrustPolicy(
-                now.namespace(), now.trustDomain(), now.bundle(), now.withdrawn(), now.tokens(), isAdmitted, 0));
+                current.namespace(),
+                current.trustDomain(),
+                current.bundle(),
+                current.revocations(),
+                current.tokens(),
+                isAllowed,
+                0));
     }
 
     @Test
-    void theMesh_needsNoToken_whereItsNamespaceSaysSo_andNothingElseDoesWithout() {
+    void onlyDiscovery_needsNoToken_ifTheNamespaceAllowsIt() {
         Authentication node = authenticator.identify(open(alpha.node(1)));
         Authentication other = authenticator.identify(open(beta.node(1)));
-        assertThat(authenticator.needsToken(node, RequiredCredentials.OF_MESH)).isTrue();
-        admitMeshByCertificate(true);
-        assertThat(authenticator.needsToken(node, RequiredCredentials.OF_MESH)).isFalse();
+        assertThat(authenticator.needsToken(node, RequiredCredentials.DISCOVERY))
+                .isTrue();
+        allowDiscoveryWithoutToken(true);
+        assertThat(authenticator.needsToken(node, RequiredCredentials.DISCOVERY))
+                .isFalse();
         assertThat(authenticator.needsToken(node, RequiredCredentials.CERTIFICATE_AND_TOKEN))
                 .isTrue();
-        assertThat(authenticator.needsToken(other, RequiredCredentials.OF_MESH)).isTrue();
+        assertThat(authenticator.needsToken(other, RequiredCredentials.DISCOVERY))
+                .isTrue();
     }
 
     @Test
-    void aStreamOfTheMeshWithoutToken_ends_whenItsNamespaceWantsTokensAgain() {
-        List<Refusal> ends = new ArrayList<>();
-        admitMeshByCertificate(true);
+    void aDiscoveryStreamWithoutToken_isClosed_whenTokensBecomeRequired() {
+        List<Refusal> refusals = new ArrayList<>();
+        allowDiscoveryWithoutToken(true);
         Authentication node = authenticator.identify(open(alpha.node(1)));
-        OpenStream open = authenticator.keep(node, RequiredCredentials.OF_MESH, why -> ends.add(why.refusal()));
+        OpenStream open = authenticator.registerStream(
+                node, RequiredCredentials.DISCOVERY, reason -> refusals.add(reason.refusal()));
         connections.sweep();
-        assertThat(ends).isEmpty();
-        admitMeshByCertificate(false);
+        assertThat(refusals).isEmpty();
+        allowDiscoveryWithoutToken(false);
         connections.sweep();
-        assertThat(ends).containsExactly(Refusal.TOKEN_MISSING);
-        assertThat(open.isEnded()).isTrue();
-        assertThat(hungUp).as("its certificate is good").isEmpty();
+        assertThat(refusals).containsExactly(Refusal.TOKEN_MISSING);
+        assertThat(open.isAborted()).isTrue();
+        assertThat(disconnects).as("the certificate is still valid").isEmpty();
     }
 
     @Test
-    void aConnectionThatIsClosed_isForgotten() {
+    void aClosedConnection_isUnregistered() {
         Connection connection = open(alpha.node(1));
         assertThat(connections.size()).isEqualTo(1);
         authenticator.closed(connection);

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values in DER, by the lengths that they may have (X.690 §8.1.3). */
+/** Tests the decoding of DER values in the short and long length forms (X.690 §8.1.3). */
 class ExtensionsTest {
-    /** Whatever is asked for has this value. */
+    /** A fake {@link X509Extension} that returns {@code value} for every OID. */
     private record Holder(byte[] value) implements X509Extension {
         @Override
         public byte[] getExtensionValue(String oid) {
@@ -60,16 +60,16 @@ class ExtensionsTest {
     }
 
     @Test
-    void aNumber_isRead_alsoOneThatNeedsALeadingZero() {
-        assertThat(Extensions.number(holder("0403020105"))).hasValue(BigInteger.valueOf(5));
-        assertThat(Extensions.number(holder("0404020200ff"))).hasValue(BigInteger.valueOf(255));
+    void aCrlNumber_isRead_withOrWithoutALeadingZero() {
+        assertThat(Extensions.crlNumber(holder("0403020105"))).hasValue(BigInteger.valueOf(5));
+        assertThat(Extensions.crlNumber(holder("0404020200ff"))).hasValue(BigInteger.valueOf(255));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "04", "0400", "03020105", "04030101", "0401010101", "048103010101ff", "04840000000101"})
-    void aDamagedValue_isRefused(String hex) {
+    void aMalformedValue_isRefused(String hex) {
         assertThatThrownBy(() -> Extensions.value(holder(hex), "1.2"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("an extension is damaged");
+                .hasMessage("malformed X.509 extension");
     }
 }

@@ -12,7 +12,7 @@ import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -24,42 +24,42 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whatever a stranger writes into a certificate's name, a token or a key set: it is refused in words of ours, or means
- * just what it says. In the normal run only the inputs kept beside are tried; with {@code JAZZER_FUZZ=1} new ones are
- * made.
+ * Fuzzes the parsers for SPIFFE IDs, tokens and JWKS documents. Any input must either parse correctly or be refused
+ * with one of the gateway's own errors. A normal run replays only the stored inputs. Set {@code JAZZER_FUZZ=1} to
+ * generate new inputs.
  */
 @Tag("fuzz")
 class IdentityFuzzTest {
     @TempDir
     private static Path dir;
 
-    private static TokenVerifier rules;
+    private static TokenVerifier verifier;
     private static Connection connection;
 
     @BeforeAll
-    static void mint() throws Exception {
+    static void createVerifier() throws Exception {
         DevCerts certs = DevCerts.in(dir);
         certs.issue(List.of(NodeRange.parse("alpha:1-1")));
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
         NamespaceConfig namespace = config.identity().namespaces().get(0);
         KeySource.Keys keys = KeySource.Keys.ofFile(
                 new KeySetReader("RS256").load(namespace.jwks().address()));
-        rules = new TokenVerifier(
+        verifier = new TokenVerifier(
                 namespace, config.get(Setting.AUDIENCE), config.get(Setting.MAX_TOKEN_LIFETIME), () -> keys);
         DevNamespace alpha = certs.namespace("alpha");
         var leaf = alpha.node(1).credential().certificate();
         connection = new Connection(
-                new ClientTrust.Vetting(SpiffeId.parse(alpha.name().node(1)), 1, Long.MAX_VALUE),
+                new ClientTrustManager.Validation(SpiffeId.parse(alpha.name().node(1)), 1, Long.MAX_VALUE),
                 leaf,
                 () -> new X509Certificate[] {leaf},
                 "",
                 () -> {});
-        // What is refused below would otherwise be accepted: the rules are not just shut.
-        assertThat(rules.verify(
+        // Check that a valid token is accepted, so that the fuzz test cannot pass by refusing everything.
+        assertThat(verifier.verify(
                                 alpha.node(1).token(),
                                 connection,
                                 Clock.systemUTC().instant())
-                        .untilMillis())
+                        .validUntilMillis())
                 .isGreaterThan(System.currentTimeMillis());
     }
 
@@ -67,17 +67,22 @@ class IdentityFuzzTest {
     void spiffeIds(FuzzedDataProvider data) {
         String text = data.consumeRemainingAsString();
         try {
-            assertThat(SpiffeId.parse(text)).as("there is one spelling").hasToString(text);
+            assertThat(SpiffeId.parse(text))
+                    .as("an ID has only one string form")
+                    .hasToString(text);
         } catch (IllegalArgumentException expected) {
             assertThat(expected.getMessage()).isNotBlank();
         }
     }
 
-    /** None is accepted, as none is signed; and each is refused in words that may go to the caller. */
+    /**
+     * The fuzzer cannot produce a valid signature, so every input must be refused with a regular token error, not with
+     * an unexpected exception.
+     */
     @FuzzTest(maxDuration = "1m")
     void tokens(FuzzedDataProvider data) {
         String text = data.consumeRemainingAsString();
-        assertThatThrownBy(() -> rules.verify(text, connection, Instant.now()))
+        assertThatThrownBy(() -> verifier.verify(text, connection, Instant.now()))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageStartingWith("token: ");
     }

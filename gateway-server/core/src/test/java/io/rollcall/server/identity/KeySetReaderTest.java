@@ -32,9 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What is read of a key set, and what is passed over. Each bad key stands beside a good one, which is used all the same.
- *
- * <p>Planted bugs: a bad key refuses the set; without alg none; a private key used; an exponent of 1 taken.
+ * Tests which keys of a JWKS are used and which are ignored. Each invalid key is tested together with a valid key, to
+ * verify that the valid key remains usable.
  */
 class KeySetReaderTest {
     private static final KeySetReader READER = new KeySetReader("RS256");
@@ -42,7 +41,7 @@ class KeySetReaderTest {
     private static RSAKey rsa;
 
     @BeforeAll
-    static void mint() throws Exception {
+    static void generateKeys() throws Exception {
         ec = new ECKeyGenerator(Curve.P_256).keyID("k").generate();
         rsa = KeySets.rsaKey("r");
     }
@@ -55,12 +54,12 @@ class KeySetReaderTest {
         return READER.parse("here", set(keys));
     }
 
-    /** The public half with another value for one member; null: without it. */
-    private static String with(JWK key, String member, @Nullable Object value) {
+    /** Returns the public JWK as JSON with one parameter replaced, or removed if the value is null. */
+    private static String with(JWK key, String parameter, @Nullable Object value) {
         Map<String, Object> json = new LinkedHashMap<>(key.toPublicJWK().toJSONObject());
-        json.remove(member);
+        json.remove(parameter);
         if (value != null) {
-            json.put(member, value);
+            json.put(parameter, value);
         }
         return JSONObjectUtils.toJSONString(json);
     }
@@ -71,41 +70,41 @@ class KeySetReaderTest {
         return found;
     }
 
-    private static void assertPassedOver(Cause cause, String why, String bad) {
+    private static void assertIgnored(Cause cause, String reason, String bad) {
         String good = with(ec, "kid", "good");
         for (TokenKeys keys : List.of(read(good, bad), read(bad, good))) {
             assertThat(keys.byKid()).containsOnlyKeys("good");
-            assertThat(keys.passedOver().count()).isEqualTo(1);
-            assertThat(keys.passedOver().worst()).isEqualTo(cause);
-            assertThat(keys.passedOver().toString()).contains(why);
+            assertThat(keys.ignored().count()).isEqualTo(1);
+            assertThat(keys.ignored().worst()).isEqualTo(cause);
+            assertThat(keys.ignored().toString()).contains(reason);
         }
     }
 
-    static List<KeySets.Published> issuers() {
+    static List<KeySets.PublishedKeySet> issuers() {
         return KeySets.all();
     }
 
     @ParameterizedTest
     @MethodSource("issuers")
-    void theSetOfAnIssuer_isRead_eachKeyForItsOneAlgorithm(KeySets.Published published) {
+    void aRealIssuersKeySet_isParsed_withOneAlgorithmPerKey(KeySets.PublishedKeySet published) {
         TokenKeys keys = READER.parse("here", published.json());
 
         assertThat(algorithms(keys))
                 .isEqualTo(published.signing().stream()
-                        .collect(Collectors.toMap(KeySets.Signing::kid, KeySets.Signing::algorithm)));
+                        .collect(Collectors.toMap(KeySets.SigningKey::kid, KeySets.SigningKey::algorithm)));
         assertThat(keys.count()).isEqualTo(published.signing().size());
-        assertThat(keys.passedOver().count()).as(keys.passedOver().toString()).isEqualTo(published.others());
-        assertThat(keys.passedOver().worst()).isNotEqualTo(Cause.SECRET);
+        assertThat(keys.ignored().count()).as(keys.ignored().toString()).isEqualTo(published.otherKeyCount());
+        assertThat(keys.ignored().worst()).isNotEqualTo(Cause.SECRET);
     }
 
     @Test
-    void withoutAlg_theAlgorithmFollowsFromTheKey_andOfRsaFromTheSetting() throws Exception {
+    void withoutAlg_theAlgorithmComesFromTheCurveOrTheRsaSetting() throws Exception {
         String[] keys = {
             with(ec, "alg", null),
             with(new ECKeyGenerator(Curve.P_384).keyID("b").generate(), "alg", null),
             with(new ECKeyGenerator(Curve.P_521).keyID("c").generate(), "alg", null),
             with(rsa, "alg", null),
-            with(rsa, "alg", "RS512").replace("\"r\"", "\"says\"")
+            with(rsa, "alg", "RS512").replace("\"r\"", "\"explicit\"")
         };
         assertThat(algorithms(read(keys)))
                 .isEqualTo(Map.of(
@@ -113,61 +112,77 @@ class KeySetReaderTest {
                         "b", JWSAlgorithm.ES384,
                         "c", JWSAlgorithm.ES512,
                         "r", JWSAlgorithm.RS256,
-                        "says", JWSAlgorithm.RS512));
+                        "explicit", JWSAlgorithm.RS512));
         assertThat(algorithms(new KeySetReader("PS384").parse("here", set(keys))))
                 .containsEntry("r", JWSAlgorithm.PS384)
-                .containsEntry("says", JWSAlgorithm.RS512);
+                .containsEntry("explicit", JWSAlgorithm.RS512);
     }
 
     @Test
-    void keysForOtherUses_arePassedOver() {
-        assertPassedOver(Cause.OTHER_USE, "key 'k': use 'enc'", with(ec, "use", "enc"));
-        assertPassedOver(Cause.OTHER_USE, "use 'x509-svid'", with(ec, "use", "x509-svid"));
-        assertPassedOver(Cause.OTHER_USE, "alg 'RSA-OAEP-256' is for encryption", with(rsa, "alg", "RSA-OAEP-256"));
-        assertPassedOver(Cause.OTHER_USE, "alg 'ECDH-ES' is for encryption", with(ec, "alg", "ECDH-ES"));
-        assertPassedOver(Cause.OTHER_USE, "key_ops without verify", with(ec, "key_ops", List.of("wrapKey")));
-        assertPassedOver(Cause.OTHER_USE, "key_ops without verify", with(ec, "key_ops", List.of()));
+    void keysForOtherPurposes_areIgnored() {
+        assertIgnored(
+                Cause.OTHER_USE,
+                "key 'k': the key is not for verifying tokens: its 'use' parameter is 'enc'",
+                with(ec, "use", "enc"));
+        assertIgnored(Cause.OTHER_USE, "its 'use' parameter is 'x509-svid'", with(ec, "use", "x509-svid"));
+        assertIgnored(Cause.OTHER_USE, "alg 'RSA-OAEP-256' is for encryption", with(rsa, "alg", "RSA-OAEP-256"));
+        assertIgnored(Cause.OTHER_USE, "alg 'ECDH-ES' is for encryption", with(ec, "alg", "ECDH-ES"));
+        assertIgnored(Cause.OTHER_USE, "key_ops does not include 'verify'", with(ec, "key_ops", List.of("wrapKey")));
+        assertIgnored(Cause.OTHER_USE, "key_ops does not include 'verify'", with(ec, "key_ops", List.of()));
     }
 
     @Test
-    void keysThatCannotBeUsed_arePassedOver_andToldWhy() {
-        assertPassedOver(Cause.UNUSABLE, "kty 'OKP' (expected EC or RSA)", with(ec, "kty", "OKP"));
-        assertPassedOver(Cause.UNUSABLE, "kty is missing or no text", with(ec, "kty", null));
-        assertPassedOver(
-                Cause.UNUSABLE, "crv 'P-999' (expected one of [P-256, P-384, P-521])", with(ec, "crv", "P-999"));
-        assertPassedOver(Cause.UNUSABLE, "no point on P-384", with(ec, "crv", "P-384"));
-        assertPassedOver(Cause.UNUSABLE, "no point on P-256", with(ec, "x", "AAAA"));
-        assertPassedOver(Cause.UNUSABLE, "y is missing or no text", with(ec, "y", null));
-        assertPassedOver(
-                Cause.UNUSABLE, "alg 'none' (expected of a key on P-256: ES256, or none)", with(ec, "alg", "none"));
-        assertPassedOver(Cause.UNUSABLE, "alg 'HS256'", with(ec, "alg", "HS256"));
-        assertPassedOver(Cause.UNUSABLE, "alg 'ES384'", with(ec, "alg", "ES384"));
-        assertPassedOver(Cause.UNUSABLE, "alg 'ES256' (expected of an RSA key: PS256", with(rsa, "alg", "ES256"));
-        assertPassedOver(Cause.UNUSABLE, "alg is missing or no text", with(ec, "alg", 7));
-        assertPassedOver(Cause.UNUSABLE, "use 'dance' (expected sig or jwt-svid)", with(ec, "use", "dance"));
-        assertPassedOver(Cause.UNUSABLE, "use is missing or no text", with(ec, "use", List.of("sig")));
-        assertPassedOver(Cause.UNUSABLE, "key_ops is no list", with(ec, "key_ops", "verify"));
-        assertPassedOver(Cause.UNUSABLE, "a key without kid: kid is missing", with(ec, "kid", null));
-        assertPassedOver(Cause.UNUSABLE, "kid is missing or no text", with(ec, "kid", ""));
-        assertPassedOver(Cause.UNUSABLE, "kid is missing or no text", with(ec, "kid", 7));
-        assertPassedOver(Cause.UNUSABLE, "not a JSON object", "null");
-        assertPassedOver(Cause.UNUSABLE, "not a JSON object", "[[]]");
-        assertPassedOver(Cause.UNUSABLE, "not a JSON object", "\"key\"");
+    void unusableKeys_areIgnoredWithAReason() {
+        assertIgnored(Cause.UNUSABLE, "kty 'OKP' (expected EC or RSA)", with(ec, "kty", "OKP"));
+        assertIgnored(Cause.UNUSABLE, "kty is missing or not a string", with(ec, "kty", null));
+        assertIgnored(Cause.UNUSABLE, "crv 'P-999' (expected one of [P-256, P-384, P-521])", with(ec, "crv", "P-999"));
+        assertIgnored(Cause.UNUSABLE, "not a point on curve P-384", with(ec, "crv", "P-384"));
+        assertIgnored(Cause.UNUSABLE, "not a point on curve P-256", with(ec, "x", "AAAA"));
+        assertIgnored(Cause.UNUSABLE, "y is missing or not a string", with(ec, "y", null));
+        assertIgnored(
+                Cause.UNUSABLE,
+                "alg 'none' is not valid for a key on curve P-256 (expected ES256, or no alg parameter)",
+                with(ec, "alg", "none"));
+        assertIgnored(Cause.UNUSABLE, "alg 'HS256'", with(ec, "alg", "HS256"));
+        assertIgnored(Cause.UNUSABLE, "alg 'ES384'", with(ec, "alg", "ES384"));
+        assertIgnored(
+                Cause.UNUSABLE, "alg 'ES256' is not valid for an RSA key (expected PS256", with(rsa, "alg", "ES256"));
+        assertIgnored(Cause.UNUSABLE, "alg is missing or not a string", with(ec, "alg", 7));
+        assertIgnored(
+                Cause.UNUSABLE,
+                "the 'use' parameter is 'dance' (expected 'sig' or 'jwt-svid')",
+                with(ec, "use", "dance"));
+        assertIgnored(Cause.UNUSABLE, "use is missing or not a string", with(ec, "use", List.of("sig")));
+        assertIgnored(Cause.UNUSABLE, "key_ops is not an array", with(ec, "key_ops", "verify"));
+        assertIgnored(Cause.UNUSABLE, "a key with no key ID: kid is missing", with(ec, "kid", null));
+        assertIgnored(Cause.UNUSABLE, "kid is missing or not a string", with(ec, "kid", ""));
+        assertIgnored(Cause.UNUSABLE, "kid is missing or not a string", with(ec, "kid", 7));
+        assertIgnored(Cause.UNUSABLE, "not a JSON object", "null");
+        assertIgnored(Cause.UNUSABLE, "not a JSON object", "[[]]");
+        assertIgnored(Cause.UNUSABLE, "not a JSON object", "\"key\"");
     }
 
-    /** The keys are the tenant's to choose, and its tokens are checked where everybody's are. */
+    /**
+     * RSA key sizes are limited so that one tenant's expensive keys cannot slow down the verification threads that all
+     * tenants share.
+     */
     @Test
-    void rsaKeysTooSmallOrTooLarge_orWhoseSignaturesAnybodyCanWrite_arePassedOver() {
-        assertPassedOver(Cause.UNUSABLE, "RSA of 2047 bits (expected 2048..4096)", rsa(2047, 17));
-        assertPassedOver(Cause.UNUSABLE, "RSA of 4097 bits (expected 2048..4096)", rsa(4097, 17));
-        assertPassedOver(Cause.UNUSABLE, "an exponent of 33 bits", rsa(2048, 33));
-        assertPassedOver(Cause.UNUSABLE, "an exponent of 1 bits", rsa(2048, 1));
-        assertPassedOver(Cause.UNUSABLE, "an exponent of 17 bits", with(rsa, "e", "AQAA"));
-        assertPassedOver(Cause.UNUSABLE, "RSA of 0 bits", with(rsa, "n", "!"));
+    void rsaKeysWithAnInvalidSizeOrExponent_areIgnored() {
+        assertIgnored(
+                Cause.UNUSABLE, "unsupported RSA key size of 2047 bits (expected 2048 to 4096 bits)", rsa(2047, 17));
+        assertIgnored(
+                Cause.UNUSABLE, "unsupported RSA key size of 4097 bits (expected 2048 to 4096 bits)", rsa(4097, 17));
+        assertIgnored(Cause.UNUSABLE, "RSA exponent has 33 bits", rsa(2048, 33));
+        assertIgnored(Cause.UNUSABLE, "RSA exponent must be odd and at least 3", rsa(2048, 1));
+        assertIgnored(Cause.UNUSABLE, "RSA exponent must be odd and at least 3", with(rsa, "e", "AQAA"));
+        assertIgnored(Cause.UNUSABLE, "RSA key size of 0 bits", with(rsa, "n", "!"));
         assertThat(read(rsa(4096, 17), rsa(2048, 2)).count()).isEqualTo(2);
     }
 
-    /** No key of anybody's, but the size counts first. */
+    /**
+     * Returns an RSA JWK whose modulus and exponent have the given bit lengths. The numbers do not form a working key,
+     * but the size checks do not need one.
+     */
     private static String rsa(int modulusBits, int exponentBits) {
         RSAKey key = new RSAKey.Builder(odd(modulusBits), odd(exponentBits)).build();
         return with(key, "kid", modulusBits + "/" + exponentBits);
@@ -184,51 +199,52 @@ class KeySetReaderTest {
         for (JWK secret : List.of(symmetric, ec, encryption)) {
             Map<String, Object> json = new LinkedHashMap<>(secret.toJSONObject());
             json.put("use", secret == encryption ? "enc" : "sig");
-            assertPassedOver(Cause.SECRET, "it holds what is secret, member", JSONObjectUtils.toJSONString(json));
-            for (String member : List.of("d", "k", "p", "q")) {
-                assertThat(read(JSONObjectUtils.toJSONString(json)).passedOver().toString())
-                        .doesNotContain(String.valueOf(json.getOrDefault(member, "no such thing")));
+            assertIgnored(Cause.SECRET, "contains the secret parameter", JSONObjectUtils.toJSONString(json));
+            for (String parameter : List.of("d", "k", "p", "q")) {
+                assertThat(read(JSONObjectUtils.toJSONString(json)).ignored().toString())
+                        .doesNotContain(String.valueOf(json.getOrDefault(parameter, "no such thing")));
             }
         }
     }
 
     @Test
-    void keysMayShareAKid_andOneThatStandsThereTwice_isOne() throws Exception {
+    void keysMayShareAKid_andDuplicatesCountOnce() throws Exception {
         JWK other = new ECKeyGenerator(Curve.P_256).keyID("k").generate();
-        String ofRsa = with(rsa, "kid", "k");
+        String rsaJwk = with(rsa, "kid", "k");
 
-        TokenKeys keys = read(with(ec, "alg", null), with(ec, "alg", "ES256"), ofRsa, with(other, "alg", null));
+        TokenKeys keys = read(with(ec, "alg", null), with(ec, "alg", "ES256"), rsaJwk, with(other, "alg", null));
 
-        assertThat(keys.named("k"))
+        assertThat(keys.withKid("k"))
                 .extracting(TokenKey::algorithm)
                 .containsExactly(JWSAlgorithm.ES256, JWSAlgorithm.RS256, JWSAlgorithm.ES256);
-        assertThat(keys.passedOver()).isEqualTo(IgnoredKeys.NONE);
+        assertThat(keys.ignored()).isEqualTo(IgnoredKeys.NONE);
     }
 
     @Test
-    void ofKeysThatShareAKid_onlyAsManyAreUsed_asMayBeTriedForAToken() {
+    void keysThatShareAKid_areLimitedToTheCandidateMaximum() {
         String[] many = IntStream.range(0, 6)
                 .mapToObj(i -> with(rsa, "kid", "k").replace("AQAB", odd(17 + i).toString()))
                 .toArray(String[]::new);
 
         TokenKeys keys = read(many);
 
-        assertThat(keys.named("k")).hasSize(4);
-        assertThat(keys.passedOver().told())
+        assertThat(keys.withKid("k")).hasSize(4);
+        assertThat(keys.ignored().describe())
                 .containsExactly(
-                        "key 'k': more keys have this kid than may, 4", "key 'k': more keys have this kid than may, 4");
+                        "key 'k': too many keys share this key ID (kid); the limit is 4",
+                        "key 'k': too many keys share this key ID (kid); the limit is 4");
     }
 
     @Test
-    void ofManyKeysPassedOver_theFirstAreTold_andHowManyMore() {
+    void manyIgnoredKeys_areReportedAsATruncatedList() {
         String[] many = IntStream.range(100, 140)
                 .mapToObj(i -> with(ec, "kid", "k" + i).replace("P-256", "P-0"))
                 .toArray(String[]::new);
 
-        IgnoredKeys passedOver = read(many).passedOver();
+        IgnoredKeys ignored = read(many).ignored();
 
-        assertThat(passedOver.count()).isEqualTo(40);
-        assertThat(passedOver.told()).hasSize(33).last().isEqualTo("8 more");
+        assertThat(ignored.count()).isEqualTo(40);
+        assertThat(ignored.describe()).hasSize(33).last().isEqualTo("8 more");
     }
 
     @Test
@@ -248,9 +264,12 @@ class KeySetReaderTest {
                 .isTrue();
     }
 
-    /** RFC 7517 §4: of a member that stands there twice, the last one counts, or the key is refused; never the set. */
+    /**
+     * If a JWK repeats a parameter, RFC 7517 §4 allows a parser to use the last value or to reject that key. Verifies
+     * that the last value is used and that the other keys in the set remain usable.
+     */
     @Test
-    void aMemberThatStandsThereTwice_spoilsNoOtherKey() {
+    void aDuplicateParameter_doesNotAffectOtherKeys() {
         String twice = with(ec, "kid", "k").replaceFirst("\\{", "{\"kid\":\"first\",");
 
         assertThat(read(twice, with(rsa, "kid", "b")).byKid()).containsOnlyKeys("k", "b");
@@ -258,7 +277,7 @@ class KeySetReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"keys\":[]}", "\uFEFF{\"keys\":[]}", "{\"keys\":[{}]}", "{\"keys\":[],\"more\":1}"})
-    void aSetWithoutAKeyToUse_isASet(String json) {
+    void aKeySetWithoutUsableKeys_isAccepted(String json) {
         assertThat(READER.parse("here", json).count()).isZero();
     }
 
@@ -281,14 +300,14 @@ class KeySetReaderTest {
 
     @ParameterizedTest
     @MethodSource("noSets")
-    void whatIsNoSet_isRefused(String json) {
+    void aDocumentThatIsNotAKeySet_isRefused(String json) {
         assertThatThrownBy(() -> READER.parse("here", json))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("here: not a JWK set (RFC 7517 §5): expected ");
+                .hasMessageStartingWith("here: not a JWK set (RFC 7517 §5); expected ");
     }
 
     @Test
-    void aFileThatCannotBeRead_isNamed(@TempDir Path directory) {
+    void anUnreadableFile_isNamedInTheError(@TempDir Path directory) {
         Path absent = directory.resolve("jwks.json");
 
         assertThatThrownBy(() -> READER.load(absent.toUri()))

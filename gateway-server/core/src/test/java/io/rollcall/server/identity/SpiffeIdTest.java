@@ -15,7 +15,7 @@ class SpiffeIdTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
 
     @Test
-    void aNodesId_isRead() {
+    void aNodeId_isParsed() {
         SpiffeId id = SpiffeId.parse("spiffe://example.org/ns/alpha/node/3");
 
         assertThat(id.trustDomain()).isEqualTo("example.org");
@@ -24,7 +24,7 @@ class SpiffeIdTest {
     }
 
     @Test
-    void anOperatorsId_isRead() {
+    void anOperatorId_isParsed() {
         SpiffeId id = SpiffeId.parse("spiffe://example.org/ns/alpha/operator/Ada.L-1_x");
 
         assertThat(id.caller()).isEqualTo(new OperatorCaller(ALPHA, "Ada.L-1_x"));
@@ -71,12 +71,12 @@ class SpiffeIdTest {
                 "spiffe://example.org/ns/alpha/pod/3",
                 "spiffe://example.org/ns/alpha/operator/ädmin",
             })
-    void anyOtherSpelling_isRefused(String uri) {
+    void anyOtherForm_isRefused(String uri) {
         assertThatThrownBy(() -> SpiffeId.parse(uri)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void anEndlessId_isRefused() {
+    void anOverlongId_isRefused() {
         String uri = "spiffe://example.org/ns/alpha/operator/" + "a".repeat(2048);
 
         assertThatThrownBy(() -> SpiffeId.parse(uri)).isInstanceOf(IllegalArgumentException.class);

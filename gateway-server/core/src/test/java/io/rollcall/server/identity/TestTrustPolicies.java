@@ -8,31 +8,36 @@ import java.time.Clock;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** TrustPolicies of files, which nobody reloads unless a test does. */
+/** Creates trust policies from files for tests. The files are not watched for changes. */
 public final class TestTrustPolicies {
     private TestTrustPolicies() {}
 
-    /** Whose keys all come from files. */
+    /** Loads the policies of all configured namespaces. Every JWKS must be a local file. */
     public static TrustPolicies of(IdentityConfig config, Clock clock) {
-        return of(config, clock, CertificateBlocks.NONE);
+        return of(config, clock, CertificateBlocklist.NONE);
     }
 
-    static TrustPolicies of(IdentityConfig config, Clock clock, CertificateBlocks blocks) {
+    static TrustPolicies of(IdentityConfig config, Clock clock, CertificateBlocklist blocks) {
         TrustPolicies policies = new TrustPolicies(blocks);
         TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
-            throw new AssertionError("keys in files need no thread");
+            throw new AssertionError("loading keys from files must not start a thread");
         }));
-        config.namespaces()
-                .forEach(namespace -> assertThat(loader.take(config, namespace)).isTrue());
+        config.namespaces().forEach(namespace -> assertThat(loader.apply(config, namespace))
+                .isTrue());
         return policies;
     }
 
     static TrustPolicyLoader loader(TrustPolicies policies, Clock clock, ScheduledExecutorService background) {
         return new TrustPolicyLoader(
-                policies, clock, new Alarms(clock, whose -> {}), IdentityListener.NOBODY, background, background);
+                policies,
+                clock,
+                new Alarms(clock, alarmNamespace -> {}),
+                IdentityListener.NOOP,
+                background,
+                background);
     }
 
-    static ClientTrust trust(IdentityConfig config, Clock clock) {
-        return new ClientTrust(of(config, clock), clock);
+    static ClientTrustManager trust(IdentityConfig config, Clock clock) {
+        return new ClientTrustManager(of(config, clock), clock);
     }
 }

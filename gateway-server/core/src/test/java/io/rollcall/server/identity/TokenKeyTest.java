@@ -28,30 +28,32 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What tokens are checked by; how key sets are read stands in {@link KeySetReaderTest}. */
+/** Tests signature verification and equality of single keys. {@link KeySetReaderTest} covers JWKS parsing. */
 class TokenKeyTest {
     static Stream<Arguments> kinds() throws Exception {
         RSAKey rsa = KeySets.rsaKey("r");
         ECKey p256 = new ECKeyGenerator(Curve.P_256).generate();
         ECKey p384 = new ECKeyGenerator(Curve.P_384).generate();
         ECKey p521 = new ECKeyGenerator(Curve.P_521).generate();
-        JWSSigner ofRsa = new RSASSASigner(rsa);
+        JWSSigner rsaSigner = new RSASSASigner(rsa);
         return Stream.concat(
                 Stream.of(
                         Arguments.of(JWSAlgorithm.ES256, p256, new ECDSASigner(p256)),
                         Arguments.of(JWSAlgorithm.ES384, p384, new ECDSASigner(p384)),
                         Arguments.of(JWSAlgorithm.ES512, p521, new ECDSASigner(p521))),
-                KeySetConfig.RSA_ALGORITHMS.stream().map(name -> Arguments.of(JWSAlgorithm.parse(name), rsa, ofRsa)));
+                KeySetConfig.RSA_ALGORITHMS.stream()
+                        .map(name -> Arguments.of(JWSAlgorithm.parse(name), rsa, rsaSigner)));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("kinds")
-    void aKey_knowsWhatItSigned_andWhatWasChanged(JWSAlgorithm algorithm, JWK pair, JWSSigner signer) throws Exception {
+    void aKey_verifiesItsOwnSignature_andRejectsAModifiedToken(JWSAlgorithm algorithm, JWK pair, JWSSigner signer)
+            throws Exception {
         Map<String, Object> published = new LinkedHashMap<>(pair.toPublicJWK().toJSONObject());
         published.putAll(Map.of("kid", "k", "alg", algorithm.getName()));
         TokenKey key = new KeySetReader("RS256")
                 .parse("here", JSONObjectUtils.toJSONString(Map.of("keys", List.of(published))))
-                .named("k")
+                .withKid("k")
                 .get(0);
         SignedJWT token = new SignedJWT(
                 new JWSHeader(algorithm),
@@ -61,11 +63,14 @@ class TokenKeyTest {
         Base64URL other =
                 new JWTClaimsSet.Builder().subject("you").build().toPayload().toBase64URL();
 
-        assertThat(key.signed(SignedJWT.parse(token.serialize()))).isTrue();
-        assertThat(key.signed(new SignedJWT(parts[0], other, parts[2]))).isFalse();
+        assertThat(key.verifies(SignedJWT.parse(token.serialize()))).isTrue();
+        assertThat(key.verifies(new SignedJWT(parts[0], other, parts[2]))).isFalse();
     }
 
-    /** An issuer that publishes a new key under an old name has changed its keys. */
+    /**
+     * Equality must compare the key material, so that a new key published under an existing {@code kid} is not mistaken
+     * for the old key.
+     */
     @Test
     void keysAreEqual_ifTheyVerifyTheSameTokens() throws Exception {
         ECKey pair = new ECKeyGenerator(Curve.P_256).generate();
@@ -82,7 +87,7 @@ class TokenKeyTest {
         published.put("kid", kid);
         return new KeySetReader("RS256")
                 .parse("here", JSONObjectUtils.toJSONString(Map.of("keys", List.of(published))))
-                .named(kid)
+                .withKid(kid)
                 .get(0);
     }
 }

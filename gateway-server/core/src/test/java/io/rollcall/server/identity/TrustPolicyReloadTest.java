@@ -10,7 +10,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.alarm.Alarm;
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.ConfigSource;
@@ -40,14 +40,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which namespaces are served, at the start and later, as their files are; alpha's with a revocation list. */
+/**
+ * Tests which namespaces are served, both at startup and after a change to a namespace's trust bundle, CRL or JWKS
+ * file. The fixture has the namespaces alpha and beta, and only alpha has a CRL.
+ */
 class TrustPolicyReloadTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
 
-    private static final TestClock AT_FIRST = new TestClock(NOW);
-    private static final Map<Path, String> good = new LinkedHashMap<>();
+    private static final TestClock INITIAL_CLOCK = new TestClock(NOW);
+    private static final Map<Path, String> validContents = new LinkedHashMap<>();
 
     @TempDir
     private static Path dir;
@@ -58,16 +61,16 @@ class TrustPolicyReloadTest {
     private static Path jwks;
 
     private final TestClock clock = new TestClock(NOW);
-    private final Alarms alarms = new Alarms(clock, whose -> {});
-    private final TestReloader.Told told = new TestReloader.Told();
+    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final TestReloader.RecordingListener reloadListener = new TestReloader.RecordingListener();
     private final TrustPolicies policies = new TrustPolicies();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> policyEvents = new ArrayList<>();
     private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
     private @Nullable TestReloader reloader;
 
     @BeforeAll
-    static void mint() throws IOException {
-        DevCerts certs = DevCerts.in(dir, AT_FIRST);
+    static void createFiles() throws IOException {
+        DevCerts certs = DevCerts.in(dir, INITIAL_CLOCK);
         certs.issue(NodeRange.of("alpha", 1, 1), NodeRange.of("beta", 1, 1));
         bundle = dir.resolve("alpha/ca.pem");
         crl = dir.resolve("alpha/crl.pem");
@@ -78,14 +81,14 @@ class TrustPolicyReloadTest {
                 yaml,
                 Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    crl: alpha/crl.pem\n"));
         for (Path file : List.of(yaml, bundle, crl, jwks, dir.resolve("beta/jwks.json"))) {
-            good.put(file, Files.readString(file));
+            validContents.put(file, Files.readString(file));
         }
     }
 
     @BeforeEach
-    void allFilesAreGood() throws IOException {
-        putBack();
-        policies.onServed(name -> heard.add("serve " + name), name -> heard.add("drop " + name));
+    void setUp() throws IOException {
+        restoreFiles();
+        policies.onServed(name -> policyEvents.add("serve " + name), name -> policyEvents.add("drop " + name));
     }
 
     @AfterEach
@@ -97,261 +100,272 @@ class TrustPolicyReloadTest {
     }
 
     private void start(String... options) {
-        Map<String, String> said = options.length == 0 ? Map.of() : Map.of(options[0], options[1]);
-        ConfigSource source = new ConfigSource(yaml, said);
-        ReloadReports reports = new ReloadReports(alarms, told);
+        Map<String, String> overrides = options.length == 0 ? Map.of() : Map.of(options[0], options[1]);
+        ConfigSource source = new ConfigSource(yaml, overrides);
+        ReloadReports reports = new ReloadReports(alarms, reloadListener);
         TrustPolicyLoader loader =
-                new TrustPolicyLoader(policies, clock, alarms, IdentityListener.NOBODY, background, background);
+                new TrustPolicyLoader(policies, clock, alarms, IdentityListener.NOOP, background, background);
         TrustPolicyReload reload = TrustPolicyReload.begin(source.read().identity(), loader, policies, reports, clock);
         reloader = new TestReloader(source, reports, reload);
     }
 
-    private static void putBack() throws IOException {
-        for (Map.Entry<Path, String> file : good.entrySet()) {
+    private static void restoreFiles() throws IOException {
+        for (Map.Entry<Path, String> file : validContents.entrySet()) {
             Files.deleteIfExists(file.getKey());
             Files.writeString(file.getKey(), file.getValue());
         }
     }
 
-    private Optional<Alarm> alarm(Matter matter) {
+    private Optional<Alarm> alarm(AlarmType type) {
         return alarms.all().stream()
-                .filter(alarm -> alarm.subject().matter() == matter)
+                .filter(alarm -> alarm.subject().type() == type)
                 .findFirst();
     }
 
-    private List<String> heard() {
-        List<String> all = List.copyOf(heard);
-        heard.clear();
+    private List<String> drainPolicyEvents() {
+        List<String> all = List.copyOf(policyEvents);
+        policyEvents.clear();
         return all;
     }
 
     @ParameterizedTest
     @EnumSource
-    void aBadFileOfAlphas_atTheStart_leavesAlphaUnserved_untilItIsGood(BadFile bad) throws IOException {
-        bad.in(bundle, crl, jwks);
+    void anInvalidFileAtStartup_leavesItsNamespaceUnserved_untilItIsFixed(BadFile bad) throws IOException {
+        bad.applyTo(bundle, crl, jwks);
         start();
         assertThat(policies.served()).containsExactly(BETA);
-        assertThat(heard()).containsExactly("serve beta");
+        assertThat(drainPolicyEvents()).containsExactly("serve beta");
         assertThat(alarms.all()).singleElement().satisfies(alarm -> {
-            assertThat(alarm.subject()).isEqualTo(Subject.of(Matter.TRUST_POLICY, ALPHA));
-            assertThat(alarm.consequence()).startsWith("it is not served");
-            assertThat(alarm.remedy()).contains(bad.complaint());
+            assertThat(alarm.subject()).isEqualTo(Subject.of(AlarmType.TRUST_POLICY, ALPHA));
+            assertThat(alarm.consequence()).startsWith("the namespace is not served");
+            assertThat(alarm.remedy()).contains(bad.alarmText());
         });
-        reloader.look();
+        reloader.check();
         assertThat(policies.served()).containsExactly(BETA);
-        assertThat(told.events)
+        assertThat(reloadListener.events)
                 .filteredOn(event -> event.startsWith("TRUST_POLICY"))
-                .as("told once, however often it is tried")
+                .as("the failure is reported once despite retries")
                 .singleElement()
                 .asString()
                 .startsWith("TRUST_POLICY refused: ");
 
-        putBack();
-        reloader.look();
+        restoreFiles();
+        reloader.check();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
-        assertThat(heard()).containsExactly("serve alpha");
+        assertThat(drainPolicyEvents()).containsExactly("serve alpha");
         assertThat(alarms.all()).isEmpty();
-        assertThat(told.events).last().isEqualTo("TRUST_POLICY taken");
+        assertThat(reloadListener.events).last().isEqualTo("TRUST_POLICY applied");
     }
 
     @ParameterizedTest
     @EnumSource
-    void i3_aBadFileOfAlphas_later_leavesTheOldInForce(BadFile bad) throws IOException {
+    void i3_anInvalidFileOnReload_keepsThePreviousPolicy(BadFile bad) throws IOException {
         start();
-        bad.in(bundle, crl, jwks);
-        reloader.look();
+        bad.applyTo(bundle, crl, jwks);
+        reloader.check();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
-        assertThat(policies.usedKeys(ALPHA)).isEqualTo(1);
+        assertThat(policies.usableKeyCount(ALPHA)).isEqualTo(1);
         assertThat(alarms.all()).singleElement().satisfies(alarm -> {
-            assertThat(alarm.subject()).isEqualTo(Subject.of(Matter.TRUST_POLICY, ALPHA));
-            assertThat(alarm.consequence()).startsWith("the previous ones all stay in force");
-            assertThat(alarm.remedy()).contains(bad.complaint());
+            assertThat(alarm.subject()).isEqualTo(Subject.of(AlarmType.TRUST_POLICY, ALPHA));
+            assertThat(alarm.consequence()).startsWith("the previous trust policy stays active");
+            assertThat(alarm.remedy()).contains(bad.alarmText());
         });
-        putBack();
-        reloader.look();
+        restoreFiles();
+        reloader.check();
         assertThat(alarms.all()).isEmpty();
     }
 
     @Test
-    void aDevelopmentCa_refusesTheStart_unlessItIsAccepted_andIsAnAlarmLater() throws IOException {
+    void aDevelopmentCaWithoutDevMode_preventsStartup_andRaisesAnAlarmOnReload() throws IOException {
         assertThatThrownBy(() -> start("dev", "false"))
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("is a development CA; use the namespace's own, or start with --dev");
+                .hasMessageContaining("is a development CA; use a production CA, or start with --dev");
 
-        Files.writeString(bundle, BadFile.endedAuthority() + good.get(bundle));
+        Files.writeString(bundle, BadFile.expiredCaPem() + validContents.get(bundle));
         assertThatThrownBy(() -> start("dev", "false")).isInstanceOf(StartRefusedException.class);
 
         Files.writeString(jwks, "no key set");
         assertThatThrownBy(() -> start("dev", "false")).isInstanceOf(StartRefusedException.class);
 
-        putBack();
+        restoreFiles();
         start();
-        Files.writeString(yaml, good.get(yaml).replace("dev: true", "dev: false"));
-        reloader.look();
-        reloader.look();
-        assertThat(alarm(Matter.TRUST_POLICY).orElseThrow().remedy()).contains("is a development CA");
+        Files.writeString(yaml, validContents.get(yaml).replace("dev: true", "dev: false"));
+        reloader.check();
+        reloader.check();
+        assertThat(alarm(AlarmType.TRUST_POLICY).orElseThrow().remedy()).contains("is a development CA");
     }
 
     @Test
-    void anEndedCa_besideAGoodOne_isAnAlarm_andKeepsNothingOut_atTheStartAndLater() throws IOException {
-        Files.writeString(bundle, BadFile.endedAuthority() + good.get(bundle));
+    void anExpiredCaAmongValidCas_raisesAnAlarm_butDoesNotBlockLoading() throws IOException {
+        Files.writeString(bundle, BadFile.expiredCaPem() + validContents.get(bundle));
         start();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
         assertThat(alarms.all()).singleElement().satisfies(alarm -> {
-            assertThat(alarm.subject()).isEqualTo(Subject.of(Matter.CA_ENDED, ALPHA));
-            assertThat(alarm.what()).contains("CN=Rollcall development CA ended", "on 2001-01-01T00:00:00Z");
+            assertThat(alarm.subject()).isEqualTo(Subject.of(AlarmType.CA_EXPIRED, ALPHA));
+            assertThat(alarm.problem()).contains("CN=Rollcall development CA outdated", "on 2001-01-01T00:00:00Z");
         });
-        putBack();
-        reloader.look();
+        restoreFiles();
+        reloader.check();
         assertThat(alarms.all()).isEmpty();
 
-        Files.writeString(bundle, good.get(bundle) + BadFile.endedAuthority());
-        reloader.look();
-        assertThat(alarms.all()).extracting(Alarm::subject).containsExactly(Subject.of(Matter.CA_ENDED, ALPHA));
-        assertThat(told.events).last().isEqualTo("TRUST_POLICY taken");
+        Files.writeString(bundle, validContents.get(bundle) + BadFile.expiredCaPem());
+        reloader.check();
+        assertThat(alarms.all()).extracting(Alarm::subject).containsExactly(Subject.of(AlarmType.CA_EXPIRED, ALPHA));
+        assertThat(reloadListener.events).last().isEqualTo("TRUST_POLICY applied");
     }
 
     @Test
-    void aCaThatEndsWhileInForce_isAnAlarm_alsoWhereItIsTheLast() throws IOException {
+    void anActiveCaThatExpires_raisesAnAlarm_evenIfItIsTheLast() throws IOException {
         CertificateIssuer second = CertificateIssuer.selfSigned(
                 CertificateSpec.authority("second").validity(NOW, NOW.plus(Duration.ofDays(5))), clock);
-        Files.writeString(bundle, good.get(bundle) + second.credential().certificatePem());
+        Files.writeString(
+                bundle, validContents.get(bundle) + second.credential().certificatePem());
         start();
         assertThat(alarms.all()).isEmpty();
 
         clock.advance(Duration.ofDays(5));
-        reloader.look();
-        assertThat(alarm(Matter.CA_ENDED)).as("its last second is not over").isEmpty();
+        reloader.check();
+        assertThat(alarm(AlarmType.CA_EXPIRED))
+                .as("the CA is still valid at its notAfter time")
+                .isEmpty();
         clock.advance(Duration.ofSeconds(1));
-        reloader.look();
-        assertThat(alarm(Matter.CA_ENDED).orElseThrow().what())
+        reloader.check();
+        assertThat(alarm(AlarmType.CA_EXPIRED).orElseThrow().problem())
                 .contains("second")
                 .doesNotContain("alpha");
 
         clock.advance(Duration.ofDays(100_000));
-        reloader.look();
+        reloader.check();
         assertThat(alarms.all())
                 .extracting(Alarm::subject)
-                .contains(Subject.of(Matter.CA_ENDED, ALPHA), Subject.of(Matter.CA_ENDED, BETA));
-        assertThat(policies.served()).as("what is in force stays so").containsExactly(ALPHA, BETA);
+                .contains(Subject.of(AlarmType.CA_EXPIRED, ALPHA), Subject.of(AlarmType.CA_EXPIRED, BETA));
+        assertThat(policies.served())
+                .as("namespaces stay served after their CAs expire")
+                .containsExactly(ALPHA, BETA);
     }
 
     @Test
-    void whereNoNamespaceCanBeServed_anAlarmSaysSo_untilOneIs() throws IOException {
-        BadFile.MISSING_KEY_SET.in(bundle, crl, jwks);
-        Files.writeString(yaml, good.get(yaml).replace("beta/ca.pem", "none.pem"));
+    void anAlarm_isRaisedWhileNoNamespaceIsServed() throws IOException {
+        BadFile.MISSING_KEY_SET.applyTo(bundle, crl, jwks);
+        Files.writeString(yaml, validContents.get(yaml).replace("beta/ca.pem", "none.pem"));
         start();
         assertThat(policies.served()).isEmpty();
-        assertThat(alarm(Matter.NOTHING_SERVED).orElseThrow().remedy()).contains("[alpha, beta]");
+        assertThat(alarm(AlarmType.NO_NAMESPACE_SERVED).orElseThrow().remedy()).contains("[alpha, beta]");
 
-        putBack();
-        reloader.look();
-        reloader.look();
+        restoreFiles();
+        reloader.check();
+        reloader.check();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
         assertThat(alarms.all()).isEmpty();
     }
 
     @Test
-    void namespaces_comeAndGo_andTheOthersAreLeftAlone() throws IOException {
+    void addingOrRemovingANamespace_doesNotAffectOthers() throws IOException {
         start();
-        heard();
-        String withoutBeta = good.get(yaml).substring(0, good.get(yaml).indexOf("  beta:\n"));
+        drainPolicyEvents();
+        String withoutBeta =
+                validContents.get(yaml).substring(0, validContents.get(yaml).indexOf("  beta:\n"));
         Files.writeString(yaml, withoutBeta);
-        reloader.look();
-        reloader.look();
-        assertThat(heard()).containsExactly("drop beta");
+        reloader.check();
+        reloader.check();
+        assertThat(drainPolicyEvents()).containsExactly("drop beta");
         Files.writeString(dir.resolve("beta/jwks.json"), "{\"keys\":[]}");
-        reloader.look();
-        assertThat(heard()).as("nobody looks at the files of one that is gone").isEmpty();
+        reloader.check();
+        assertThat(drainPolicyEvents())
+                .as("the files of a removed namespace are not watched")
+                .isEmpty();
 
-        putBack();
-        reloader.look();
-        reloader.look();
-        assertThat(heard()).containsExactly("serve beta");
+        restoreFiles();
+        reloader.check();
+        reloader.check();
+        assertThat(drainPolicyEvents()).containsExactly("serve beta");
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
     }
 
     @Test
-    void theAlarmsOfANamespaceThatIsGone_areOver() throws IOException {
-        Files.writeString(bundle, good.get(bundle) + BadFile.endedAuthority());
+    void removingANamespace_clearsItsAlarms() throws IOException {
+        Files.writeString(bundle, validContents.get(bundle) + BadFile.expiredCaPem());
         start();
         Files.writeString(jwks, "");
-        reloader.look();
-        assertThat(alarms.about(Optional.of(ALPHA))).hasSize(2);
-        String text = good.get(yaml);
+        reloader.check();
+        assertThat(alarms.forNamespace(Optional.of(ALPHA))).hasSize(2);
+        String text = validContents.get(yaml);
         Files.writeString(
                 yaml, text.substring(0, text.indexOf("  alpha:\n")) + text.substring(text.indexOf("  beta:\n")));
-        reloader.look();
+        reloader.check();
         assertThat(alarms.all()).isEmpty();
     }
 
     @Test
-    void aSettingOfAll_isTakenByAll_andOneOfANamespaceByThatAlone() throws IOException {
+    void aSharedSettingReloadsAllNamespaces_andANamespaceSettingOnlyItsOwn() throws IOException {
         start();
-        heard();
-        Files.writeString(yaml, "jwks-refresh: 2m\n" + good.get(yaml));
-        reloader.look();
-        reloader.look();
-        assertThat(heard()).containsExactly("serve alpha", "serve beta");
+        drainPolicyEvents();
+        Files.writeString(yaml, "jwks-refresh: 2m\n" + validContents.get(yaml));
+        reloader.check();
+        reloader.check();
+        assertThat(drainPolicyEvents()).containsExactly("serve alpha", "serve beta");
 
-        Files.writeString(yaml, "jwks-refresh: 2m\n" + good.get(yaml).replace("    crl: alpha/crl.pem\n", ""));
-        reloader.look();
-        reloader.look();
-        assertThat(heard()).containsExactly("serve alpha");
+        Files.writeString(yaml, "jwks-refresh: 2m\n" + validContents.get(yaml).replace("    crl: alpha/crl.pem\n", ""));
+        reloader.check();
+        reloader.check();
+        assertThat(drainPolicyEvents()).containsExactly("serve alpha");
     }
 
     @Test
-    void sighup_takesAll_changedOrNot() {
+    void sighup_reloadsAllNamespaces_evenIfUnchanged() {
         start();
-        heard();
+        drainPolicyEvents();
         reloader.hangUp();
-        assertThat(heard()).containsExactly("serve alpha", "serve beta");
+        assertThat(drainPolicyEvents()).containsExactly("serve alpha", "serve beta");
     }
 
     @Test
-    void aRevocationListThatIsOutOfDate_isAnAlarm() {
+    void anOutdatedCrl_raisesAnAlarm() {
         start();
         assertThat(alarms.all()).isEmpty();
         clock.advance(Duration.ofDays(100_000));
-        reloader.look();
-        assertThat(alarm(Matter.REVOCATION_LIST).orElseThrow().subject().namespace())
+        reloader.check();
+        assertThat(alarm(AlarmType.REVOCATION_LIST).orElseThrow().subject().namespace())
                 .hasValue(ALPHA);
         assertThat(policies.served()).contains(ALPHA);
     }
 
-    /** Its tokens are refused until there are keys. */
+    /**
+     * A new namespace is served even if its JWKS cannot be fetched. The namespace has no usable keys, so its tokens are
+     * refused until a fetch succeeds.
+     */
     @Test
-    void whoseKeysCannotBeFetchedYet_isServed_underAnAlarm_atTheStartAndLater() throws IOException {
-        String unreachable = good.get(yaml).replace("jwks: alpha/jwks.json", "jwks: https://localhost:1/keys");
+    void aNewNamespaceWithAnUnreachableJwks_isServedWithAnAlarm() throws IOException {
+        String unreachable = validContents.get(yaml).replace("jwks: alpha/jwks.json", "jwks: https://localhost:1/keys");
         Files.writeString(yaml, unreachable);
         start();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
         await().untilAsserted(() -> assertThat(alarms.all())
                 .extracting(Alarm::subject)
-                .containsExactly(Subject.of(Matter.TOKEN_KEYS, ALPHA)));
-        assertThat(policies.usedKeys(ALPHA)).isZero();
+                .containsExactly(Subject.of(AlarmType.TOKEN_KEYS, ALPHA)));
+        assertThat(policies.usableKeyCount(ALPHA)).isZero();
 
         Files.writeString(
                 yaml, unreachable.substring(0, unreachable.indexOf("  beta:\n")).replace("  alpha:\n", "  gamma:\n"));
-        reloader.look();
-        reloader.look();
+        reloader.check();
+        reloader.check();
         assertThat(policies.served()).containsExactly(new NamespaceName("gamma"));
         await().untilAsserted(() -> assertThat(alarms.all())
                 .extracting(Alarm::subject)
-                .containsExactly(Subject.of(Matter.TOKEN_KEYS, new NamespaceName("gamma"))));
+                .containsExactly(Subject.of(AlarmType.TOKEN_KEYS, new NamespaceName("gamma"))));
     }
 
     @Test
-    void aNamespaceThatCannotBeServed_isNotLetIn() {
+    void aNamespace_isNotServedWhileTheCallbackFails() {
         policies.onServed(
                 name -> {
-                    throw new IllegalStateException("planted");
+                    throw new IllegalStateException("injected failure");
                 },
                 name -> {});
         start();
         assertThat(policies.served()).isEmpty();
         policies.onServed(name -> {}, name -> {});
-        reloader.look();
+        reloader.check();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
     }
 }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is taken from a namespace's files, and what is not. Two CAs vouch for alpha. */
+/** Tests which trust bundles and CRLs are accepted for a namespace. The namespace alpha has two CAs. */
 class TrustPolicyTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
@@ -55,12 +55,12 @@ class TrustPolicyTest {
     private Path crl;
     private CertificateIssuer first;
     private CertificateIssuer second;
-    private X509Certificate byFirst;
-    private X509Certificate bySecond;
-    private @Nullable TrustPolicy inForce;
+    private X509Certificate issuedByFirst;
+    private X509Certificate issuedBySecond;
+    private @Nullable TrustPolicy active;
 
     @BeforeEach
-    void mint() throws IOException {
+    void setUp() throws IOException {
         DevCerts certs = DevCerts.in(dir, clock);
         certs.issue(NodeRange.of("alpha", 1, 2));
         config = ConfigReader.read(certs.configuration(), Map.of()).identity();
@@ -78,14 +78,15 @@ class TrustPolicyTest {
         CertificateSpec another =
                 CertificateSpec.authority("alpha").subject("CN=second").validity(NOW, NOW.plus(Duration.ofDays(5)));
         second = CertificateIssuer.selfSigned(another, clock);
-        byFirst = certs.namespace("alpha").node(1).credential().certificate();
-        bySecond = second.certificate(certs.namespace("alpha").nodeSpec(2)).certificate();
-        bundle(first, second);
-        lists(first.revocationList() + second.revocationList());
+        issuedByFirst = certs.namespace("alpha").node(1).credential().certificate();
+        issuedBySecond =
+                second.certificate(certs.namespace("alpha").nodeSpec(2)).certificate();
+        writeBundle(first, second);
+        writeCrls(first.revocationList() + second.revocationList());
         load();
     }
 
-    private void bundle(CertificateIssuer... authorities) throws IOException {
+    private void writeBundle(CertificateIssuer... authorities) throws IOException {
         StringBuilder pem = new StringBuilder();
         for (CertificateIssuer authority : authorities) {
             pem.append(authority.credential().certificatePem());
@@ -93,246 +94,258 @@ class TrustPolicyTest {
         Files.writeString(namespace.trustBundle(), pem);
     }
 
-    private void lists(String pem) throws IOException {
+    private void writeCrls(String pem) throws IOException {
         Files.writeString(crl, pem);
     }
 
-    /** As a reload does it: beside what is in force, and in its place only where it is good. */
+    /**
+     * Simulates a configuration reload: loads the trust files, and replaces the active policy only if the files are
+     * valid.
+     */
     private void load() {
         KeySource.Keys keys = KeySource.Keys.ofFile(
                 new KeySetReader("RS256").load(namespace.jwks().address()));
-        TrustBundle bundle = TrustPolicy.bundle(config, namespace, inForce, clock.instant());
-        inForce = TrustPolicy.load(config, namespace, bundle, () -> keys, inForce, clock.instant());
+        TrustBundle bundle = TrustPolicy.bundle(config, namespace, active, clock.instant());
+        active = TrustPolicy.load(config, namespace, bundle, () -> keys, active, clock.instant());
     }
 
-    private void assertMember(X509Certificate certificate) {
-        assertThatCode(() -> inForce.vouch(new X509Certificate[] {certificate}, clock.instant()))
+    private void assertTrusted(X509Certificate certificate) {
+        assertThatCode(() -> active.validateChain(new X509Certificate[] {certificate}, clock.instant()))
                 .doesNotThrowAnyException();
     }
 
-    private void assertNoMember(X509Certificate certificate, String why) {
-        assertThatThrownBy(() -> inForce.vouch(new X509Certificate[] {certificate}, clock.instant()))
-                .hasMessageContaining(why);
+    private void assertRefused(X509Certificate certificate, String reason) {
+        assertThatThrownBy(() -> active.validateChain(new X509Certificate[] {certificate}, clock.instant()))
+                .hasMessageContaining(reason);
     }
 
-    private void assertBad(String message) {
+    private void assertLoadFails(String message) {
         assertThatThrownBy(this::load)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
     }
 
     @Test
-    void aCertificateOnAList_isWithdrawn_andNoOther() throws Exception {
-        assertMember(byFirst);
-        lists(first.revocationList(byFirst) + second.revocationList());
+    void aCrl_revokesOnlyTheListedCertificate() throws Exception {
+        assertTrusted(issuedByFirst);
+        writeCrls(first.revocationList(issuedByFirst) + second.revocationList());
         load();
-        assertNoMember(byFirst, "withdrawn by a revocation list");
-        assertMember(bySecond);
+        assertRefused(issuedByFirst, "revoked by a CRL");
+        assertTrusted(issuedBySecond);
     }
 
     @Test
-    void aListInDer_isRead() throws Exception {
-        String pem = first.revocationList(byFirst);
+    void aDerEncodedCrl_isRead() throws Exception {
+        String pem = first.revocationList(issuedByFirst);
         Files.write(crl, Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z0-9 ]+-----", "")));
         load();
-        assertNoMember(byFirst, "withdrawn");
+        assertRefused(issuedByFirst, "revoked");
     }
 
     @Test
-    void anIntermediateCaOnItsRootsList_vouchesNoMore_evenWhereItStandsInTheBundle() throws Exception {
+    void aRevokedIntermediateCa_isNotTrusted_evenIfItIsInTheBundle() throws Exception {
         CertificateIssuer root =
                 CertificateIssuer.selfSigned(CertificateSpec.authority("root").asAuthority(1), clock);
-        CertificateIssuer middle = CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
-        X509Certificate node = middle.certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
+        CertificateIssuer intermediate =
+                CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+        X509Certificate node = intermediate
+                .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
-        bundle(root, middle);
-        lists(root.revocationList());
+        writeBundle(root, intermediate);
+        writeCrls(root.revocationList());
         load();
-        assertMember(node);
-        lists(root.revocationList(middle.authority()));
+        assertTrusted(node);
+        writeCrls(root.revocationList(intermediate.authority()));
         load();
-        assertNoMember(node, "withdrawn");
+        assertRefused(node, "revoked");
     }
 
     @Test
-    void aTrustPolicy_holdsUntilTheFirstEndOnThePath_theCasIncluded() throws Exception {
-        assertThat(inForce.vouch(new X509Certificate[] {bySecond}, NOW))
+    void aChain_isValidUntilTheEarliestExpiry_includingTheTrustAnchors() throws Exception {
+        assertThat(active.validateChain(new X509Certificate[] {issuedBySecond}, NOW))
                 .isEqualTo(NOW.plus(Duration.ofDays(5)).toEpochMilli());
     }
 
     @Test
-    void i3_aListByAnotherCa_orByANamesakeOfOurs_isBad() throws Exception {
+    void i3_aCrlFromAnUntrustedCa_isRejected_evenWithTheSameName() throws Exception {
         CertificateIssuer foreign = CertificateIssuer.selfSigned(CertificateSpec.authority("beta"), clock);
-        lists(foreign.revocationList());
-        assertBad(crl + ": the list by 'CN=Rollcall development CA beta");
-        CertificateIssuer namesake = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
-        lists(namesake.revocationList());
-        assertBad("is signed by no CA of the trust bundle");
+        writeCrls(foreign.revocationList());
+        assertLoadFails(crl + ": the CRL issued by 'CN=Rollcall development CA beta");
+        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        writeCrls(sameNameCa.revocationList());
+        assertLoadFails("is not signed by a CA in the trust bundle");
     }
 
     @Test
-    void i3_aListThatCannotBeRead_isBad() throws Exception {
+    void i3_anUnreadableCrl_isRejected() throws Exception {
         String good = first.revocationList();
-        lists("");
-        assertBad("holds no revocation list");
-        lists(good.substring(0, good.length() - 60));
-        assertBad("is damaged");
-        lists(good + second.revocationList().substring(0, 200));
-        assertBad("is damaged");
+        writeCrls("");
+        assertLoadFails("contains no revocation list");
+        writeCrls(good.substring(0, good.length() - 60));
+        assertLoadFails("is damaged");
+        writeCrls(good + second.revocationList().substring(0, 200));
+        assertLoadFails("is damaged");
         Files.delete(crl);
-        assertBad(crl + " cannot be read (NoSuchFileException)");
+        assertLoadFails(crl + " cannot be read (NoSuchFileException)");
     }
 
-    /** Gives a list by the first CA its own kind. */
-    private interface Kind {
-        void of(X509v2CRLBuilder list) throws Exception;
+    /** Customizes a CRL that the first CA issues. */
+    private interface CrlCustomizer {
+        void customize(X509v2CRLBuilder builder) throws Exception;
     }
 
-    private String list(Kind kind) throws Exception {
-        X509v2CRLBuilder list = new JcaX509v2CRLBuilder(first.credential().certificate(), Date.from(NOW));
-        list.setNextUpdate(Date.from(NOW.plus(Duration.ofDays(1))));
-        kind.of(list);
+    private String buildCrl(CrlCustomizer customizer) throws Exception {
+        X509v2CRLBuilder builder = new JcaX509v2CRLBuilder(first.credential().certificate(), Date.from(NOW));
+        builder.setNextUpdate(Date.from(NOW.plus(Duration.ofDays(1))));
+        customizer.customize(builder);
         ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA")
                 .build(first.credential().key());
         StringWriter pem = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(pem)) {
-            writer.writeObject(list.build(signer));
+            writer.writeObject(builder.build(signer));
         }
         return pem.toString();
     }
 
-    /** Taken for a whole list, either would make certificates valid again that are withdrawn. */
+    /**
+     * A delta or indirect CRL may list only some of a CA's revocations. Treating such a CRL as the complete list would
+     * make the other revoked certificates valid again.
+     */
     @Test
-    void i3_aListOfChangesOnly_orAboutOtherCas_isBad() throws Exception {
-        lists(list(changes -> changes.addExtension(Extension.deltaCRLIndicator, true, new CRLNumber(BigInteger.ONE))));
-        assertBad("is a delta or an indirect list");
+    void i3_aDeltaOrIndirectCrl_isRejected() throws Exception {
+        writeCrls(buildCrl(
+                changes -> changes.addExtension(Extension.deltaCRLIndicator, true, new CRLNumber(BigInteger.ONE))));
+        assertLoadFails("is a delta or indirect CRL");
 
         GeneralNames other = new GeneralNames(new GeneralName(new X500Name("CN=another")));
-        lists(list(indirect -> indirect.addCRLEntry(
-                byFirst.getSerialNumber(),
+        writeCrls(buildCrl(indirect -> indirect.addCRLEntry(
+                issuedByFirst.getSerialNumber(),
                 Date.from(NOW),
                 new Extensions(new Extension(Extension.certificateIssuer, true, other.getEncoded())))));
-        assertBad("is a delta or an indirect list");
+        assertLoadFails("is a delta or indirect CRL");
     }
 
     @Test
-    void aListOfAPartOfACasCertificates_counts() throws Exception {
-        lists(list(part -> {
+    void aPartitionedCrl_isApplied() throws Exception {
+        writeCrls(buildCrl(part -> {
             part.addExtension(
                     Extension.issuingDistributionPoint,
                     true,
                     new IssuingDistributionPoint(null, true, false, null, false, false));
-            part.addCRLEntry(byFirst.getSerialNumber(), Date.from(NOW), CRLReason.keyCompromise);
+            part.addCRLEntry(issuedByFirst.getSerialNumber(), Date.from(NOW), CRLReason.keyCompromise);
         }));
         load();
-        assertNoMember(byFirst, "withdrawn");
+        assertRefused(issuedByFirst, "revoked");
     }
 
     @Test
-    void i3_aListOfTheFuture_isBad() throws Exception {
+    void i3_aCrlDatedInTheFuture_isRejected() throws Exception {
         TestClock ahead = new TestClock(NOW.plusSeconds(60));
-        lists(CertificateIssuer.of(first.credential(), ahead).revocationList());
-        assertBad("is dated in the future");
+        writeCrls(CertificateIssuer.of(first.credential(), ahead).revocationList());
+        assertLoadFails("is dated in the future");
     }
 
     @Test
-    void i3_aListThatIsOlderThanTheOneInForce_isBad_andWhatItForgotStaysWithdrawn() throws Exception {
-        lists(first.numberedRevocationList(7, byFirst) + second.revocationList());
+    void i3_aCrlOlderThanTheActiveOne_isRejected_andRevocationsRemain() throws Exception {
+        writeCrls(first.numberedRevocationList(7, issuedByFirst) + second.revocationList());
         load();
-        lists(first.numberedRevocationList(6) + second.revocationList());
-        assertBad("the list by 'CN=Rollcall development CA alpha, OU=Rollcall development' is older (number 6 of ");
-        assertNoMember(byFirst, "withdrawn");
+        writeCrls(first.numberedRevocationList(6) + second.revocationList());
+        assertLoadFails("the CRL issued by 'CN=Rollcall development CA alpha, OU=Rollcall development'"
+                + " is older (number 6, issued ");
+        assertRefused(issuedByFirst, "revoked");
 
-        lists(first.numberedRevocationList(7) + second.revocationList());
-        load(); // the same number again is the CA's own affair
-        assertMember(byFirst);
+        writeCrls(first.numberedRevocationList(7) + second.revocationList());
+        load(); // A CRL that has the same CRL number as the active CRL is accepted.
+        assertTrusted(issuedByFirst);
     }
 
     @Test
-    void i3_withoutNumbers_theDateTellsWhichListIsOlder() throws Exception {
+    void i3_crlsWithoutNumbers_areComparedByDate() throws Exception {
         clock.advance(Duration.ofHours(1));
-        lists(first.numberedRevocationList(7, byFirst));
+        writeCrls(first.numberedRevocationList(7, issuedByFirst));
         load();
         TestClock before = new TestClock(clock.instant().minusSeconds(60));
-        lists(CertificateIssuer.of(first.credential(), before).revocationList());
-        assertBad("is older (of ");
+        writeCrls(CertificateIssuer.of(first.credential(), before).revocationList());
+        assertLoadFails("is older (issued ");
     }
 
     @Test
-    void anOlderListBesideTheNewest_orAnotherCasOrOfATakenOutCa_isNotBad() throws Exception {
-        lists(first.numberedRevocationList(7, byFirst));
+    void aLowerCrlNumber_isAccepted_withANewerCrlOrFromAnotherCa() throws Exception {
+        writeCrls(first.numberedRevocationList(7, issuedByFirst));
         load();
-        lists(first.numberedRevocationList(5)
-                + first.numberedRevocationList(8, byFirst)
+        writeCrls(first.numberedRevocationList(5)
+                + first.numberedRevocationList(8, issuedByFirst)
                 + second.numberedRevocationList(1));
         load();
-        assertNoMember(byFirst, "withdrawn");
+        assertRefused(issuedByFirst, "revoked");
 
-        // A CA that begins again, with the same name and other keys, numbers its lists anew.
-        CertificateIssuer again = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
-        bundle(again, second);
-        lists(again.numberedRevocationList(1));
+        // A CA that is recreated with the same name and new keys restarts its CRL numbers.
+        CertificateIssuer recreated = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        writeBundle(recreated, second);
+        writeCrls(recreated.numberedRevocationList(1));
         load();
-        assertThat(inForce.withdrawn().lists()).hasSize(1);
+        assertThat(active.revocations().crls()).hasSize(1);
     }
 
     @Test
-    void aListOutOfDate_isTaken_andSaysSo() throws Exception {
-        clock.advance(Duration.ofDays(6)); // lists are due when their CA ends
-        lists(second.revocationList(byFirst, bySecond));
+    void anOutdatedCrl_isApplied_andReportsItsNextUpdate() throws Exception {
+        clock.advance(Duration.ofDays(6)); // The second CA's CRL is outdated after 5 days, when that CA expires.
+        writeCrls(second.revocationList(issuedByFirst, issuedBySecond));
         load();
 
-        assertThat(inForce.withdrawn().nextDue())
+        assertThat(active.revocations().nextUpdate())
                 .hasValueSatisfying(due -> assertThat(due).isBefore(clock.instant()));
-        assertThat(inForce.withdrawn().contains(bySecond)).isTrue();
+        assertThat(active.revocations().contains(issuedBySecond)).isTrue();
     }
 
     @Test
-    void i3_whereAllCasHaveEnded_theBundleIsBad_asSomethingNew() throws Exception {
+    void i3_aNewBundleWithOnlyExpiredCas_isRejected() throws Exception {
         clock.advance(Duration.ofDays(6));
-        inForce = null;
-        bundle(second);
-        assertBad("'CN=second' expired on 2030-01-06T00:00:00Z; renew it");
-        bundle(second, second);
-        assertBad("expired on 2030-01-06T00:00:00Z, and so did all others there; renew it");
+        active = null;
+        writeBundle(second);
+        assertLoadFails("'CN=second' expired on 2030-01-06T00:00:00Z; renew the CA certificate");
+        writeBundle(second, second);
+        assertLoadFails(
+                "expired on 2030-01-06T00:00:00Z, and all other CAs in the file have expired too; add a valid CA certificate");
     }
 
     @Test
-    void aCaThatHasEnded_besideOthers_isTakenWithThem_andVouchesForNobody() throws Exception {
+    void anExpiredCaAmongValidCas_isLoadedButNotTrusted() throws Exception {
         clock.advance(Duration.ofDays(6));
-        inForce = null;
+        active = null;
         load();
-        assertMember(byFirst);
-        assertNoMember(bySecond, "");
-        assertThat(inForce.bundle().ended(clock.instant())).containsExactly("'CN=second' on 2030-01-06T00:00:00Z");
-        assertThat(inForce.bundle().ended(NOW)).isEmpty();
+        assertTrusted(issuedByFirst);
+        assertRefused(issuedBySecond, "");
+        assertThat(active.bundle().describeExpired(clock.instant()))
+                .containsExactly("'CN=second' on 2030-01-06T00:00:00Z");
+        assertThat(active.bundle().describeExpired(NOW)).isEmpty();
     }
 
     @Test
-    void i2_aCaThatEndedWhileInForce_doesNotKeepAKeyIn() throws Exception {
-        clock.advance(Duration.ofDays(6)); // second has ended
+    void i2_anExpiredActiveCa_doesNotBlockKeyRevocation() throws Exception {
+        clock.advance(Duration.ofDays(6)); // The second CA has expired.
         Files.writeString(Path.of(namespace.jwks().address()), "{\"keys\":[]}");
         load();
-        assertMember(byFirst);
-        assertNoMember(bySecond, "");
+        assertTrusted(issuedByFirst);
+        assertRefused(issuedBySecond, "");
     }
 
     @Test
-    void i2_theLastCaThatEndedWhileInForce_doesNotKeepAKeyIn() throws Exception {
-        bundle(second);
-        lists(second.revocationList());
+    void i2_expiryOfTheOnlyCa_doesNotBlockKeyRevocation() throws Exception {
+        writeBundle(second);
+        writeCrls(second.revocationList());
         load();
         clock.advance(Duration.ofDays(6));
         Files.writeString(Path.of(namespace.jwks().address()), "{\"keys\":[]}");
         load();
-        assertThat(inForce.tokens().keys().known().count()).isZero();
+        assertThat(active.tokens().keys().keysOrNull().count()).isZero();
     }
 
     @Test
-    void i2_theListOfACaThatIsTakenOut_doesNotKeepItIn() throws Exception {
-        bundle(first);
+    void i2_theCrlOfARemovedCa_doesNotBlockItsRemoval() throws Exception {
+        writeBundle(first);
         load();
-        assertNoMember(bySecond, "vouches");
-        assertMember(byFirst);
+        assertRefused(issuedBySecond, "not issued by a CA");
+        assertTrusted(issuedByFirst);
     }
 }

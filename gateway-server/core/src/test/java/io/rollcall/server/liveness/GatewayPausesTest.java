@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** T4, to the nanosecond: the time in which the gateway was away is left out of every silence, once. */
+/**
+ * Tests that gateway pauses are subtracted from the time since a node's last heartbeat (T4). Each pause must be
+ * subtracted exactly once.
+ */
 class GatewayPausesTest {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -16,93 +19,98 @@ class GatewayPausesTest {
     private final GatewayPauses pauses = new GatewayPauses(ticker, PERIOD, Duration.ofSeconds(60));
 
     @Test
-    void withoutAPause_silenceIsTheTimeGoneBy() {
-        long beat = pauses.now();
+    void withoutAPause_theAgeIsTheElapsedTime() {
+        long heartbeat = pauses.now();
         ticks(10);
-        assertThat(pauses.since(beat)).isEqualTo(10 * SECOND);
-        assertThat(pauses.remembered()).isZero();
+        assertThat(pauses.since(heartbeat)).isEqualTo(10 * SECOND);
+        assertThat(pauses.pauseCount()).isZero();
     }
 
     @Test
-    void t4_aPause_isLeftOut_fromWhenTheTickWasDue() {
-        long beat = pauses.now();
+    void t4_aPause_isExcluded_fromWhenTheTickWasDue() {
+        long heartbeat = pauses.now();
         ticks(3);
-        away(100);
-        assertThat(pauses.since(beat)).isEqualTo(4 * SECOND);
+        tickAfter(100);
+        assertThat(pauses.since(heartbeat)).isEqualTo(4 * SECOND);
         ticks(2);
-        assertThat(pauses.since(beat)).isEqualTo(6 * SECOND);
+        assertThat(pauses.since(heartbeat)).isEqualTo(6 * SECOND);
     }
 
     @Test
-    void t4_whoAsksBeforeTheTick_getsTheSameAnswer() {
-        long beat = pauses.now();
+    void t4_theAge_isTheSameBeforeAndAfterTheLateTick() {
+        long heartbeat = pauses.now();
         ticks(3);
         ticker.advance(Duration.ofSeconds(100));
-        assertThat(pauses.since(beat)).isEqualTo(4 * SECOND);
+        assertThat(pauses.since(heartbeat)).isEqualTo(4 * SECOND);
         pauses.tick();
-        assertThat(pauses.since(beat)).isEqualTo(4 * SECOND);
+        assertThat(pauses.since(heartbeat)).isEqualTo(4 * SECOND);
     }
 
-    /** The gateway goes on, a beat is heard, and only then the sweep notices that it was away. */
+    /**
+     * After a pause, the gateway can receive a heartbeat before it has recorded that pause. Because the pause ended
+     * before the heartbeat arrived, the pause must not be subtracted from the heartbeat's age.
+     */
     @Test
-    void t4_aBeatBetweenTheGatewaysReturnAndTheTick_getsNoCreditForWhatWasBeforeIt() {
+    void t4_aHeartbeatJustAfterAPause_getsNoCreditForThatPause() {
         ticks(3);
         ticker.advance(Duration.ofSeconds(100));
-        long beat = pauses.now();
+        long heartbeat = pauses.now();
         ticker.advance(Duration.ofMillis(5));
         pauses.tick();
         ticks(59);
-        assertThat(pauses.since(beat)).isEqualTo(59 * SECOND);
+        assertThat(pauses.since(heartbeat)).isEqualTo(59 * SECOND);
     }
 
-    /** A stop does not begin at a beat: what went by between the beat and the stop counts. */
+    /** A heartbeat can fall inside a recorded pause. Only the part of the pause after the heartbeat is subtracted. */
     @Test
-    void t4_aBeatWithinThePausesBounds_isCreditedFromTheBeatOn() {
+    void t4_aHeartbeatDuringAPause_isCreditedForTheRestOfThePause() {
         ticker.advance(PERIOD.multipliedBy(3).dividedBy(2));
-        long beat = pauses.now();
+        long heartbeat = pauses.now();
         ticker.advance(Duration.ofSeconds(10));
         pauses.tick();
         ticks(1);
-        assertThat(pauses.since(beat)).isEqualTo(SECOND);
+        assertThat(pauses.since(heartbeat)).isEqualTo(SECOND);
     }
 
     @Test
-    void t4_severalPauses_areAllLeftOut_eachOnce() {
+    void t4_severalPauses_areEachExcludedOnce() {
         long first = pauses.now();
         ticks(3);
-        away(100);
+        tickAfter(100);
         ticks(2);
         long second = pauses.now();
-        away(50);
-        away(7);
+        tickAfter(50);
+        tickAfter(7);
         ticks(4);
         assertThat(pauses.since(first)).isEqualTo((3 + 1 + 2 + 1 + 1 + 4) * SECOND);
         assertThat(pauses.since(second)).isEqualTo((1 + 1 + 4) * SECOND);
     }
 
     @Test
-    void aLateTick_isNoPause_whileItIsLessThanAPeriodLate() {
-        long beat = pauses.now();
-        away(2);
-        assertThat(pauses.since(beat)).isEqualTo(2 * SECOND);
-        assertThat(pauses.remembered()).isZero();
+    void aTickUpToOnePeriodLate_isNotAPause() {
+        long heartbeat = pauses.now();
+        tickAfter(2);
+        assertThat(pauses.since(heartbeat)).isEqualTo(2 * SECOND);
+        assertThat(pauses.pauseCount()).isZero();
     }
 
     @Test
-    void aPause_isForgotten_onceNoLeaseCanReachBackToIt() {
-        long beat = pauses.now();
-        away(100);
+    void aPause_isDiscarded_afterTheRetentionPeriod() {
+        long heartbeat = pauses.now();
+        tickAfter(100);
         ticks(59);
-        away(100);
-        assertThat(pauses.since(beat)).isEqualTo((1 + 59 + 1) * SECOND);
-        assertThat(pauses.remembered()).isEqualTo(2);
+        tickAfter(100);
+        assertThat(pauses.since(heartbeat)).isEqualTo((1 + 59 + 1) * SECOND);
+        assertThat(pauses.pauseCount()).isEqualTo(2);
         ticks(1);
-        assertThat(pauses.remembered()).isEqualTo(1);
-        assertThat(pauses.since(beat)).as("too long, as before").isGreaterThan(60 * SECOND);
+        assertThat(pauses.pauseCount()).isEqualTo(1);
+        assertThat(pauses.since(heartbeat))
+                .as("age still exceeds the retention period")
+                .isGreaterThan(60 * SECOND);
     }
 
     @Test
-    void thePresentCannotBeNegative() {
+    void theAgeOfAFutureTime_isZero() {
         assertThat(pauses.since(pauses.now() + SECOND)).isZero();
     }
 
@@ -113,7 +121,7 @@ class GatewayPausesTest {
         }
     }
 
-    private void away(int seconds) {
+    private void tickAfter(int seconds) {
         ticker.advance(Duration.ofSeconds(seconds));
         pauses.tick();
     }

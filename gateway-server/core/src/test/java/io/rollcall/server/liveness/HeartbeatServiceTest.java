@@ -6,7 +6,7 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.alarm.Alarm;
 import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.failure.Patience;
+import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
@@ -28,29 +28,30 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Single heartbeats: what each does to its lease, and what it is told. */
+/** Tests unary heartbeats: their effect on the lease, and their replies. */
 class HeartbeatServiceTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NodeId NODE_1 = NodeId.of(1);
 
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), whose -> {});
-    private final DuplicateNodes duplicates = new DuplicateNodes(alarms, Duration.ofSeconds(30), ticker);
-    private final List<Runnable> late = new ArrayList<>();
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, Duration.ofSeconds(30), ticker);
+    private final List<Runnable> deferredTasks = new ArrayList<>();
     private final Client client = new Client();
     private Registry registry;
     private HeartbeatService service;
 
     @BeforeEach
-    void oneNode() throws Exception {
+    void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
                 List.of(ALPHA),
                 List.of(leases, duplicates),
                 Clock.systemUTC(),
                 System::nanoTime);
-        service = new HeartbeatService(registry, leases, DistantLeases.NONE, Patience.NONE, duplicates, late::add);
+        service = new HeartbeatService(
+                registry, leases, RemoteLeases.NONE, NoOwnerRetry.NONE, duplicates, deferredTasks::add);
         Registrations.register(registry.of(ALPHA), 1, 11);
     }
 
@@ -60,70 +61,73 @@ class HeartbeatServiceTest {
     }
 
     @Test
-    void aHeartbeat_keepsTheLease_andIsAcknowledgedAtOnce() {
+    void aHeartbeat_renewsTheLease_andIsAcknowledgedImmediately() {
         ticker.advance(Duration.ofSeconds(5));
-        beat(11);
-        assertThat(client.heard).containsExactly("acknowledged", "completed");
-        assertThat(lease().silence(ticker.nanos())).isZero();
+        sendHeartbeat(11);
+        assertThat(client.received).containsExactly("acknowledged", "completed");
+        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
     }
 
     @Test
-    void heartbeatsThatCount_areCounted() {
-        beat(11);
-        beat(11);
-        beat(12);
-        assertThat(service.acknowledged(ALPHA)).isEqualTo(2);
-        assertThat(service.acknowledged(new NamespaceName("beta"))).isZero();
+    void onlyAcknowledgedHeartbeats_areCounted() {
+        sendHeartbeat(11);
+        sendHeartbeat(11);
+        sendHeartbeat(12);
+        assertThat(service.acknowledgedCount(ALPHA)).isEqualTo(2);
+        assertThat(service.acknowledgedCount(new NamespaceName("beta"))).isZero();
     }
 
     @Test
-    void aSessionThatIsNotThere_isToldSo() {
-        beat(12);
-        assertThat(client.heard).containsExactly("not_found", "completed");
+    void anUnknownSession_getsNotFound() {
+        sendHeartbeat(12);
+        assertThat(client.received).containsExactly("not_found", "completed");
         assertThat(client.ended).isEqualTo(SessionEnd.UNKNOWN);
     }
 
     @Test
-    void t2_aHeartbeatForASealedLease_isToldNotFound_whenThatHasEnded() {
+    void t2_aHeartbeatForASealedLease_getsNotFound_onceTheLeaseExpires() {
         Lease sealed = lease();
-        sealed.sealIf(beat -> true);
-        beat(11);
-        assertThat(client.heard).isEmpty();
+        sealed.sealIf(renewedAt -> true);
+        sendHeartbeat(11);
+        assertThat(client.received).isEmpty();
         sealed.end(ticker.nanos());
-        assertThat(client.heard).as("not on the writer's thread").isEmpty();
-        runLate();
-        assertThat(client.heard).containsExactly("not_found", "completed");
+        assertThat(client.received).as("no reply is sent on the writer thread").isEmpty();
+        runDeferredTasks();
+        assertThat(client.received).containsExactly("not_found", "completed");
     }
 
     @Test
-    void d2_aHeartbeatForALeaseThatIsUnsealed_counts() {
-        lease().sealIf(beat -> true);
+    void d2_aHeartbeatForASealedLease_isAcknowledged_onceTheLeaseIsUnsealed() {
+        lease().sealIf(renewedAt -> true);
         ticker.advance(Duration.ofSeconds(5));
-        beat(11);
+        sendHeartbeat(11);
         lease().unseal();
-        runLate();
-        assertThat(client.heard).containsExactly("acknowledged", "completed");
-        assertThat(lease().silence(ticker.nanos())).isZero();
+        runDeferredTasks();
+        assertThat(client.received).containsExactly("acknowledged", "completed");
+        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
     }
 
-    /** The sign of a second process with the same node id. */
+    /**
+     * If a session keeps sending heartbeats after a newer registration has replaced it, then two running processes are
+     * using the same node id.
+     */
     @Test
-    void aReplacedSessionThatBeats_isToldWhy_andCountsAsEvidenceOfADuplicate() {
-        for (int incarnation = 12; incarnation < 12 + DuplicateNodes.ENOUGH; incarnation++) {
-            duplicates.look();
+    void aHeartbeatOfAReplacedSession_getsTheReason_andIsEvidenceOfADuplicate() {
+        for (int incarnation = 12; incarnation < 12 + DuplicateNodeDetector.EVIDENCE_THRESHOLD; incarnation++) {
+            duplicates.check();
             assertThat(alarms.all()).isEmpty();
             Registrations.register(registry.of(ALPHA), 1, incarnation);
-            beat(incarnation - 1);
+            sendHeartbeat(incarnation - 1);
             assertThat(client.ended).isEqualTo(SessionEnd.REPLACED);
         }
-        duplicates.look();
+        duplicates.check();
         assertThat(alarms.all())
                 .singleElement()
                 .extracting(Alarm::subject)
-                .isEqualTo(Alarm.Subject.of(Alarm.Matter.DUPLICATE_NODE, ALPHA));
+                .isEqualTo(Alarm.Subject.of(Alarm.AlarmType.DUPLICATE_NODE, ALPHA));
     }
 
-    private void beat(long incarnation) {
+    private void sendHeartbeat(long incarnation) {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
                 .setNodeId(1)
                 .setIncarnation(incarnation)
@@ -133,34 +137,34 @@ class HeartbeatServiceTest {
                 .run(() -> service.heartbeat(request, client));
     }
 
-    private void runLate() {
-        late.forEach(Runnable::run);
-        late.clear();
+    private void runDeferredTasks() {
+        deferredTasks.forEach(Runnable::run);
+        deferredTasks.clear();
     }
 
     private Lease lease() {
         return leases.find(ALPHA).find(NODE_1, 11);
     }
 
-    /** Remembers what it is told. */
+    /** Records the replies and the completion of a call. */
     private static final class Client implements StreamObserver<HeartbeatResponse> {
-        final List<String> heard = new ArrayList<>();
+        final List<String> received = new ArrayList<>();
         SessionEnd ended;
 
         @Override
-        public void onNext(HeartbeatResponse answer) {
-            heard.add(answer.getStatus());
-            ended = answer.getEnded();
+        public void onNext(HeartbeatResponse response) {
+            received.add(response.getStatus());
+            ended = response.getEnded();
         }
 
         @Override
         public void onError(Throwable failure) {
-            heard.add(failure.toString());
+            received.add(failure.toString());
         }
 
         @Override
         public void onCompleted() {
-            heard.add("completed");
+            received.add("completed");
         }
     }
 }

@@ -3,8 +3,8 @@ package io.rollcall.server.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.failure.Patience;
-import io.rollcall.server.failure.SteppedPatience;
+import io.rollcall.server.error.ManualNoOwnerRetry;
+import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -12,7 +12,7 @@ import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.InMemoryStore;
 import io.rollcall.server.testing.ManualCall;
-import io.rollcall.server.testing.TestTenure;
+import io.rollcall.server.testing.TestOwnership;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
@@ -26,20 +26,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One stream of heartbeats, against a client that reads when the test says so. */
+/** Tests one heartbeat stream with a fake client. The test controls when the client reads its replies. */
 class KeepAliveServiceTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NodeId NODE_1 = NodeId.of(1);
 
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final ManualCall<HeartbeatResponse, HeartbeatResponse> client = new ManualCall<>(answer -> answer);
-    private final List<Runnable> late = new ArrayList<>();
+    private final ManualCall<HeartbeatResponse, HeartbeatResponse> client = new ManualCall<>(response -> response);
+    private final List<Runnable> deferredTasks = new ArrayList<>();
     private Registry registry;
     private KeepAliveService stream;
 
     @BeforeEach
-    void oneNode() throws Exception {
+    void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
                 List.of(ALPHA),
@@ -47,20 +47,21 @@ class KeepAliveServiceTest {
                 Clock.systemUTC(),
                 System::nanoTime);
         Registrations.register(registry.of(ALPHA), 1, 11);
-        open(Patience.NONE);
+        open(NoOwnerRetry.NONE);
     }
 
-    private void open(Patience patience) {
+    private void open(NoOwnerRetry retry) {
         stream = KeepAliveService.open(
                 new Caller.NodeCaller(ALPHA, NODE_1),
                 leases,
-                DistantLeases.NONE,
-                patience,
+                RemoteLeases.NONE,
+                retry,
                 new HeartbeatMessages(
                         registry,
-                        new DuplicateNodes(new Alarms(Clock.systemUTC(), whose -> {}), Duration.ofSeconds(1), ticker)),
+                        new DuplicateNodeDetector(
+                                new Alarms(Clock.systemUTC(), namespace -> {}), Duration.ofSeconds(1), ticker)),
                 client,
-                late::add);
+                deferredTasks::add);
     }
 
     @AfterEach
@@ -69,80 +70,82 @@ class KeepAliveServiceTest {
     }
 
     @Test
-    void aHeartbeat_keepsTheLease_andIsAnswered() {
+    void aHeartbeat_renewsTheLease_andIsAcknowledged() {
         ticker.advance(Duration.ofSeconds(5));
-        stream.onNext(beat(1, 11));
-        assertThat(lease().silence(ticker.nanos())).isZero();
-        assertThat(client.answers).singleElement().satisfies(answer -> {
-            assertThat(answer.getStatus()).isEqualTo("acknowledged");
-            assertThat(answer.getRevision())
+        stream.onNext(heartbeat(1, 11));
+        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
+        assertThat(client.responses).singleElement().satisfies(response -> {
+            assertThat(response.getStatus()).isEqualTo("acknowledged");
+            assertThat(response.getRevision())
                     .isEqualTo(registry.of(ALPHA).state().revision());
-            assertThat(answer.getRegistryId()).isEqualTo(registry.id());
+            assertThat(response.getRegistryId()).isEqualTo(registry.id());
         });
     }
 
     @Test
-    void i2_aHeldHeartbeat_whoseStreamWasEnded_keepsNoLease() {
-        SteppedPatience patience = new SteppedPatience(Duration.ofSeconds(7), ticker::nanos);
-        open(patience.patience());
-        leases.standsBy(ALPHA);
-        stream.onNext(beat(1, 11));
+    void i2_aHeartbeatAwaitingAnOwner_doesNotRenewTheLease_afterItsStreamCloses() {
+        ManualNoOwnerRetry retry = new ManualNoOwnerRetry(Duration.ofSeconds(7), ticker::nanos);
+        open(retry.retry());
+        leases.demoted(ALPHA);
+        stream.onNext(heartbeat(1, 11));
         client.close();
 
-        leases.decides(ALPHA, registry.of(ALPHA).state(), new TestTenure(Duration.ZERO));
+        leases.promoted(ALPHA, registry.of(ALPHA).state(), new TestOwnership(Duration.ZERO));
         ticker.advance(Duration.ofSeconds(1));
-        patience.turn();
-        assertThat(lease().silence(ticker.nanos())).isPositive();
-        assertThat(client.answers).isEmpty();
+        retry.runDueRetries();
+        assertThat(lease().heartbeatAge(ticker.nanos())).isPositive();
+        assertThat(client.responses).isEmpty();
     }
 
-    /** A beat is to allocate next to nothing, and to tell of each change all the same. */
+    /** The acknowledgment is cached to avoid allocation, but must still reflect every new revision. */
     @Test
     void theAcknowledgement_isTheSameObject_untilTheNamespaceChanges() {
-        stream.onNext(beat(1, 11));
-        stream.onNext(beat(1, 11));
+        stream.onNext(heartbeat(1, 11));
+        stream.onNext(heartbeat(1, 11));
         Registrations.register(registry.of(ALPHA), 2, 22);
-        stream.onNext(beat(1, 11));
-        assertThat(client.answers.get(1)).isSameAs(client.answers.get(0));
-        assertThat(client.answers.get(2).getRevision())
+        stream.onNext(heartbeat(1, 11));
+        assertThat(client.responses.get(1)).isSameAs(client.responses.get(0));
+        assertThat(client.responses.get(2).getRevision())
                 .isEqualTo(registry.of(ALPHA).state().revision())
-                .isGreaterThan(client.answers.get(1).getRevision());
+                .isGreaterThan(client.responses.get(1).getRevision());
     }
 
     @Test
-    void theNextHeartbeat_isReadOnlyWhenTheAnswerHasLeft() {
-        assertThat(client.asked).isEqualTo(1);
-        stream.onNext(beat(1, 11));
-        assertThat(client.asked).isEqualTo(2);
+    void theNextHeartbeat_isRequestedOnlyAfterTheReplyIsSent() {
+        assertThat(client.requested).isEqualTo(1);
+        stream.onNext(heartbeat(1, 11));
+        assertThat(client.requested).isEqualTo(2);
         client.isReading = false;
-        stream.onNext(beat(1, 11));
-        assertThat(client.asked).as("a client that does not read is not read").isEqualTo(2);
-        client.readAgain();
-        assertThat(client.asked).isEqualTo(3);
-        client.readAgain();
-        assertThat(client.asked).isEqualTo(3);
+        stream.onNext(heartbeat(1, 11));
+        assertThat(client.requested)
+                .as("no heartbeat is requested while the client is not reading")
+                .isEqualTo(2);
+        client.resumeReading();
+        assertThat(client.requested).isEqualTo(3);
+        client.resumeReading();
+        assertThat(client.requested).isEqualTo(3);
     }
 
     @Test
-    void aSessionThatIsNotThere_isToldSo_andTheStreamEnds() {
-        stream.onNext(beat(1, 12));
-        assertThat(client.answers).singleElement().satisfies(answer -> {
-            assertThat(answer.getStatus()).isEqualTo("not_found");
-            assertThat(answer.getEnded()).isEqualTo(SessionEnd.UNKNOWN);
+    void anUnknownSession_getsNotFound_andTheStreamCompletes() {
+        stream.onNext(heartbeat(1, 12));
+        assertThat(client.responses).singleElement().satisfies(response -> {
+            assertThat(response.getStatus()).isEqualTo("not_found");
+            assertThat(response.getEnded()).isEqualTo(SessionEnd.UNKNOWN);
         });
         assertThat(client.isCompleted).isTrue();
-        assertThat(client.asked).isEqualTo(1);
+        assertThat(client.requested).isEqualTo(1);
     }
 
     @Test
-    void t1_aStreamThatBreaks_isToldToTheLease_howeverItBreaks() {
+    void t1_aBrokenStream_isRecordedInTheLease_regardlessOfTheCause() {
         for (Runnable end : List.<Runnable>of(
                 () -> client.cancel(),
                 () -> client.close(),
-                () -> stream.onError(new IllegalStateException("cancelled")),
+                () -> stream.onError(new IllegalStateException("canceled")),
                 () -> stream.onCompleted())) {
             ticker.advance(Duration.ofSeconds(1));
-            stream.onNext(beat(1, 11));
+            stream.onNext(heartbeat(1, 11));
             assertThat(lease().brokenStream()).isNull();
             end.run();
             assertThat(lease().brokenStream()).isNotNull();
@@ -150,121 +153,127 @@ class KeepAliveServiceTest {
     }
 
     @Test
-    void aStreamWithoutAnAcknowledgedHeartbeat_breaksNothing() {
+    void aStreamWithoutAnAcknowledgedHeartbeat_isNotRecordedAsBroken() {
         client.cancel();
         assertThat(lease().brokenStream()).isNull();
     }
 
     @Test
-    void t2_aHeartbeatForASealedLease_isAnsweredWhenThatHasEnded() {
+    void t2_aHeartbeatForASealedLease_getsNotFound_onceTheLeaseExpires() {
         Lease sealed = lease();
-        sealed.sealIf(beat -> true);
-        stream.onNext(beat(1, 11));
-        assertThat(client.answers).isEmpty();
-        assertThat(client.asked).as("the next one is not read before").isEqualTo(1);
+        sealed.sealIf(renewedAt -> true);
+        stream.onNext(heartbeat(1, 11));
+        assertThat(client.responses).isEmpty();
+        assertThat(client.requested)
+                .as("no heartbeat is requested while the reply is deferred")
+                .isEqualTo(1);
         sealed.end(ticker.nanos());
-        assertThat(client.answers).as("not on the writer's thread").isEmpty();
-        runLate();
-        assertThat(client.answers).singleElement().satisfies(answer -> assertThat(answer.getStatus())
+        assertThat(client.responses).as("no reply is sent on the writer thread").isEmpty();
+        runDeferredTasks();
+        assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
                 .isEqualTo("not_found"));
         assertThat(client.isCompleted).isTrue();
     }
 
     @Test
-    void d2_aHeartbeatForALeaseThatIsUnsealed_isAcknowledged_andTheStreamGoesOn() {
-        lease().sealIf(beat -> true);
+    void d2_aHeartbeatForALeaseThatIsUnsealed_isAcknowledged_andTheStreamContinues() {
+        lease().sealIf(renewedAt -> true);
         ticker.advance(Duration.ofSeconds(5));
-        stream.onNext(beat(1, 11));
+        stream.onNext(heartbeat(1, 11));
         client.isReading = false;
         lease().unseal();
-        runLate();
-        assertThat(lease().silence(ticker.nanos())).isZero();
-        assertThat(client.answers).singleElement().satisfies(answer -> assertThat(answer.getStatus())
+        runDeferredTasks();
+        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
+        assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
                 .isEqualTo("acknowledged"));
-        assertThat(client.asked).as("it is not read, until it reads").isEqualTo(1);
-        client.readAgain();
-        assertThat(client.asked).isEqualTo(2);
-        stream.onNext(beat(1, 11));
-        assertThat(client.answers).hasSize(2);
-        assertThat(client.asked).isEqualTo(3);
-        lease().sealIf(beat -> true);
-        stream.onNext(beat(1, 11));
+        assertThat(client.requested)
+                .as("no heartbeat is requested until the client reads")
+                .isEqualTo(1);
+        client.resumeReading();
+        assertThat(client.requested).isEqualTo(2);
+        stream.onNext(heartbeat(1, 11));
+        assertThat(client.responses).hasSize(2);
+        assertThat(client.requested).isEqualTo(3);
+        lease().sealIf(renewedAt -> true);
+        stream.onNext(heartbeat(1, 11));
         lease().unseal();
-        runLate();
-        assertThat(client.asked).as("it reads").isEqualTo(4);
+        runDeferredTasks();
+        assertThat(client.requested)
+                .as("the next heartbeat is requested because the client is reading")
+                .isEqualTo(4);
     }
 
     @Test
-    void aStreamThatBreaksWhileItsHeartbeatWaits_isToldToTheLease_ifThatCounts() {
-        lease().sealIf(beat -> true);
+    void aStreamThatBreaksDuringAPendingHeartbeat_isRecorded_ifTheRenewalSucceeds() {
+        lease().sealIf(renewedAt -> true);
         ticker.advance(Duration.ofSeconds(5));
-        stream.onNext(beat(1, 11));
+        stream.onNext(heartbeat(1, 11));
         client.cancel();
         lease().unseal();
-        runLate();
-        assertThat(client.answers).isEmpty();
+        runDeferredTasks();
+        assertThat(client.responses).isEmpty();
         assertThat(lease().brokenStream()).isNotNull();
     }
 
     @Test
-    void aClientThatSendsNoMore_isStillOwedTheAnswerThatWaits() {
-        lease().sealIf(beat -> true);
-        stream.onNext(beat(1, 11));
+    void aClientThatHalfCloses_stillReceivesTheDeferredReply() {
+        lease().sealIf(renewedAt -> true);
+        stream.onNext(heartbeat(1, 11));
         stream.onCompleted();
         assertThat(client.isCompleted).isFalse();
         lease().unseal();
-        runLate();
-        assertThat(client.answers).hasSize(1);
+        runDeferredTasks();
+        assertThat(client.responses).hasSize(1);
         assertThat(client.isCompleted).isTrue();
         assertThat(lease().brokenStream()).isNotNull();
     }
 
     @Test
-    void aHeartbeatThatIsDroppedWhileItWaits_endsTheStream() {
-        lease().sealIf(beat -> true);
-        stream.onNext(beat(1, 11));
-        for (int i = 0; i < Lease.MOST_WAITING; i++) {
-            lease().await(ticker.nanos());
+    void aDroppedPendingHeartbeat_failsTheStream() {
+        lease().sealIf(renewedAt -> true);
+        stream.onNext(heartbeat(1, 11));
+        for (int i = 0; i < Lease.MAX_WAITERS; i++) {
+            lease().renewAsync(ticker.nanos());
         }
-        runLate();
-        assertThat(client.answers).isEmpty();
+        runDeferredTasks();
+        assertThat(client.responses).isEmpty();
         assertThat(client.failures).singleElement().asString().contains("send the heartbeat again");
     }
 
     @Test
-    void aLateAnswerThatCannotBeMade_endsTheStream() {
+    void aDeferredReplyThatCannotBeBuilt_failsTheStream() {
         Lease sealed = lease();
-        sealed.sealIf(beat -> true);
-        stream.onNext(beat(1, 11));
+        sealed.sealIf(renewedAt -> true);
+        stream.onNext(heartbeat(1, 11));
         registry.unserve(ALPHA);
         sealed.unseal();
-        runLate();
-        assertThat(client.answers).isEmpty();
+        runDeferredTasks();
+        assertThat(client.responses).isEmpty();
         assertThat(client.failures).singleElement().asString().contains("not served by this gateway");
     }
 
     @Test
-    void aStreamThatIsOver_isToldOfNoFailure() {
-        lease().sealIf(beat -> true);
-        stream.onNext(beat(1, 11));
+    void aClosedStream_receivesNoError() {
+        lease().sealIf(renewedAt -> true);
+        stream.onNext(heartbeat(1, 11));
         client.cancel();
-        for (int i = 0; i < Lease.MOST_WAITING; i++) {
-            lease().await(ticker.nanos());
+        for (int i = 0; i < Lease.MAX_WAITERS; i++) {
+            lease().renewAsync(ticker.nanos());
         }
-        runLate();
+        runDeferredTasks();
         assertThat(client.failures).isEmpty();
     }
 
-    private void runLate() {
-        late.forEach(Runnable::run);
-        late.clear();
+    private void runDeferredTasks() {
+        deferredTasks.forEach(Runnable::run);
+        deferredTasks.clear();
     }
 
     private Lease lease() {
         return leases.find(ALPHA).find(NODE_1, 11);
     }
 
-    private static HeartbeatRequest beat(int node, long incarnation) {
+    private static HeartbeatRequest heartbeat(int node, long incarnation) {
         return HeartbeatRequest.newBuilder()
                 .setNodeId(node)
                 .setIncarnation(incarnation)

@@ -15,12 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * T2 and D2 with threads: whatever heartbeats, sweep and writer do to one lease at once, there is an order in which the
- * plain lease below answers the same, also those heartbeats that had to wait. The interleavings of short scenarios are
- * tried one by one.
- *
- * <p>Shown to find: a beat that writes without compare-and-set; an unseal that tells nobody, or forgets when a heartbeat
- * that waits had come; a heartbeat that begins to wait after the outcome is known.
+ * Verifies that concurrent operations on one lease are linearizable with respect to {@link SequentialLease} (T2, D2).
+ * The operations are those that heartbeat handlers, the {@link LeaseSweeper} and the registry's writer thread perform.
+ * Lincheck enumerates the thread interleavings of short scenarios.
  */
 @Tag("lincheck")
 @Param(name = "late", gen = IntGen.class, conf = "0:9")
@@ -29,21 +26,21 @@ public class LeaseLincheckTest {
     private static final int TIMEOUT = 4;
 
     private final Lease lease = new Lease(new Session(NodeId.of(1), new Incarnation(11, false)), 0);
-    private final Queue<CompletableFuture<Boolean>> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<Boolean>> pendingRenewals = new ConcurrentLinkedQueue<>();
 
     @Operation
-    public String beat(@Param(name = "late") int time) {
-        return lease.beat(nanos(time)).name();
+    public String renew(@Param(name = "late") int time) {
+        return lease.renew(nanos(time)).name();
     }
 
     @Operation
-    public void await(@Param(name = "late") int time) {
-        asked.add(lease.await(nanos(time)));
+    public void renewAsync(@Param(name = "late") int time) {
+        pendingRenewals.add(lease.renewAsync(nanos(time)));
     }
 
     @Operation
-    public boolean sealIfSilent(@Param(name = "now") int time) {
-        return lease.sealIf(beat -> nanos(time) - beat > nanos(TIMEOUT));
+    public boolean sealIfOverdue(@Param(name = "now") int time) {
+        return lease.sealIf(renewedAt -> nanos(time) - renewedAt > nanos(TIMEOUT));
     }
 
     @Operation
@@ -57,29 +54,32 @@ public class LeaseLincheckTest {
     }
 
     @Operation
-    public long lastBeat() {
-        return lease.lastBeat();
+    public long lastRenewal() {
+        return lease.lastRenewal();
     }
 
-    /** Once nothing is under way any more: nobody waits for a lease that is not sealed. */
+    /**
+     * Checks, after all operations have finished, that no heartbeat is left waiting for its result. A heartbeat may
+     * wait only while the lease is sealed, that is, while the lease's expiry is being committed.
+     */
     @Validate
-    public void whoAskedIsTold() {
-        for (CompletableFuture<Boolean> one : asked) {
-            if (!one.isDone() && !lease.isSealed()) {
-                throw new IllegalStateException("a heartbeat waits for ever");
+    public void validateNoStrandedWaiters() {
+        for (CompletableFuture<Boolean> renewal : pendingRenewals) {
+            if (!renewal.isDone() && !lease.isSealed()) {
+                throw new IllegalStateException("a heartbeat is still waiting although the lease is not sealed");
             }
         }
     }
 
-    /** A lease knows every fourth nanosecond only. */
+    /** Converts test ticks to nanoseconds. One tick is 4 ns, the resolution of the lease's timestamps. */
     private static long nanos(int time) {
         return 4L * time;
     }
 
     @Test
-    void t2_d2_ofALateHeartbeatAndAnExpiry_exactlyOneWins_andWhoWaitsIsToldWhich() {
+    void t2_d2_aRaceBetweenRenewalAndExpiry_hasOneWinner_andWaitersGetTheOutcome() {
         new ModelCheckingOptions()
-                .sequentialSpecification(PlainLease.class)
+                .sequentialSpecification(SequentialLease.class)
                 .threads(3)
                 .actorsPerThread(2)
                 .actorsBefore(1)
@@ -89,39 +89,39 @@ public class LeaseLincheckTest {
                 .check(LeaseLincheckTest.class);
     }
 
-    /** The same for one thread, in plain fields. */
-    public static class PlainLease {
-        private int lastBeat;
+    /** The sequential specification of a lease. */
+    public static class SequentialLease {
+        private int lastRenewal;
         private int latestWaiting;
         private boolean isSealed;
         private boolean hasEnded;
 
-        public String beat(int time) {
+        public String renew(int time) {
             if (hasEnded) {
-                return "TOO_LATE";
+                return Lease.RenewResult.EXPIRED.name();
             }
             if (isSealed) {
-                return "WAITS";
+                return Lease.RenewResult.PENDING.name();
             }
-            lastBeat = Math.max(lastBeat, time);
-            return "COUNTS";
+            lastRenewal = Math.max(lastRenewal, time);
+            return Lease.RenewResult.RENEWED.name();
         }
 
-        public void await(int time) {
-            if (beat(time).equals("WAITS")) {
+        public void renewAsync(int time) {
+            if (renew(time).equals(Lease.RenewResult.PENDING.name())) {
                 latestWaiting = Math.max(latestWaiting, time);
             }
         }
 
-        public boolean sealIfSilent(int time) {
-            boolean seals = !hasEnded && !isSealed && time - lastBeat > TIMEOUT;
+        public boolean sealIfOverdue(int time) {
+            boolean seals = !hasEnded && !isSealed && time - lastRenewal > TIMEOUT;
             isSealed |= seals;
             return seals;
         }
 
         public void unseal() {
             if (isSealed) {
-                lastBeat = Math.max(lastBeat, latestWaiting);
+                lastRenewal = Math.max(lastRenewal, latestWaiting);
             }
             release();
         }
@@ -136,8 +136,8 @@ public class LeaseLincheckTest {
             latestWaiting = 0;
         }
 
-        public long lastBeat() {
-            return nanos(lastBeat);
+        public long lastRenewal() {
+            return nanos(lastRenewal);
         }
     }
 }

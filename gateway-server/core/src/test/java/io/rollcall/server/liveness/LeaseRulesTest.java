@@ -21,9 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** One lease, judged to the nanosecond, and while a heartbeat comes. */
+/**
+ * Tests how {@link LeaseRules} decides whether a node's status must change. The cases include exact timeout boundaries
+ * and a heartbeat that arrives during the decision.
+ */
 class LeaseRulesTest {
-    private static final Settings SETTINGS = TestSettings.INITIAL
+    private static final Settings SETTINGS = TestSettings.DEFAULTS
             .with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(10))
             .with(Setting.SUSPECT_AFTER, Optional.of(Duration.ofSeconds(25)))
             .with(Setting.NODE_TIMEOUT, Duration.ofSeconds(60))
@@ -33,15 +36,16 @@ class LeaseRulesTest {
 
     private final TestTicker ticker = new TestTicker();
     private Lease lease = new Lease(NODE_1, ticker.nanos());
-    /** How often the clock is read until a heartbeat comes; 0: none is to come. */
-    private int readsUntilBeat;
+    /** The number of clock reads after which a heartbeat is injected, or 0 to inject none. */
+    private int readsUntilHeartbeat;
 
-    // No sweep ticks here, and that is not to be an absence.
+    // GatewayPauses treats a late call to tick() as a gateway pause, and these tests never call tick(). A tick period
+    // of one hour ensures that no pause is detected.
     private final GatewayPauses pauses = new GatewayPauses(this::nanos, Duration.ofHours(1), Duration.ofHours(1));
     private final LeaseRules rules = new LeaseRules(SETTINGS, pauses);
 
     @Test
-    void aLeaseIsNearlyOverdue_fromAHeartbeatIntervalBeforeItsTimeIsOver() {
+    void aLease_isNearlyOverdue_oneHeartbeatIntervalBeforeItsTimeout() {
         ticker.advance(Duration.ofSeconds(50));
         assertThat(rules.isNearlyOverdue(lease)).isFalse();
         ticker.advance(Duration.ofNanos(1));
@@ -50,104 +54,116 @@ class LeaseRulesTest {
         assertThat(rules.isNearlyOverdue(lease)).isFalse();
     }
 
-    /** For every lease that an active, a suspected or a failed node can have, the short look agrees with the long one. */
+    /**
+     * Verifies for every node status that {@code canSkip} never skips a lease for which {@code evaluate} would return a
+     * status change.
+     */
     @Test
-    void aLeaseInOrder_isOneWithNothingToDecide() {
-        int inOrder = 0;
+    void aSkippableLease_neverHasAVerdict() {
+        int skippable = 0;
         for (NodeStatus status : NodeStatus.values()) {
-            for (int silence : new int[] {0, 1, 2, 3, 25, 26, 50, 51, 60, 61, 600, 601}) {
+            for (int ageSeconds : new int[] {0, 1, 2, 3, 25, 26, 50, 51, 60, 61, 600, 601}) {
                 for (boolean isBroken : new boolean[] {false, true}) {
                     for (boolean isSealed : new boolean[] {false, true}) {
-                        lease = aged(status, silence, isBroken);
+                        lease = agedLease(status, ageSeconds, isBroken);
                         if (isSealed) {
-                            lease.sealIf(beat -> true);
+                            lease.sealIf(renewedAt -> true);
                         }
-                        boolean isInOrder = rules.isInOrder(lease, ticker.nanos());
-                        inOrder += isInOrder ? 1 : 0;
+                        boolean canSkip = rules.canSkip(lease, ticker.nanos());
+                        skippable += canSkip ? 1 : 0;
                         boolean isNearlyOverdue = rules.isNearlyOverdue(lease);
-                        assertThat(isInOrder
+                        assertThat(canSkip
                                         && (isNearlyOverdue
                                                 || lease.isSealed()
-                                                || judge(status).isPresent()))
-                                .as("%s, %s s, broken %s, sealed %s", status, silence, isBroken, isSealed)
+                                                || evaluate(status).isPresent()))
+                                .as("%s, %s s, broken %s, sealed %s", status, ageSeconds, isBroken, isSealed)
                                 .isFalse();
                     }
                 }
             }
         }
-        // Active for up to 25 s, sealed or broken ones not; failed for up to 600 s, four times each.
-        assertThat(inOrder).isEqualTo(5 + 4 * 11);
+        // The loops above try 12 ages. An active node's lease is skippable at 5 of them (up to 25 s), and only if
+        // isSealed and isBroken are both false. A failed node's lease is skippable at 11 of them (up to 600 s), with
+        // all 4 combinations of the two flags.
+        assertThat(skippable).isEqualTo(5 + 4 * 11);
     }
 
-    /** Returns the lease of a node that had this status when it was last heard, if it was live, or failed. */
-    private Lease aged(NodeStatus status, int silence, boolean isBroken) {
+    /**
+     * Returns a lease for a node with the given status. The node's last heartbeat was {@code ageSeconds} ago; for a
+     * failed node, the lease expired that long ago.
+     */
+    private Lease agedLease(NodeStatus status, int ageSeconds, boolean isBroken) {
         Lease aged = new Lease(NODE_1, ticker.nanos());
         if (status == NodeStatus.SUSPECTED) {
-            aged.suspectIf(beat -> true);
-            aged.suspected(true);
+            aged.suspectIf(renewedAt -> true);
+            aged.setSuspected(true);
             ticker.advance(Duration.ofSeconds(1));
-            aged.beat(ticker.nanos());
+            aged.renew(ticker.nanos());
         } else if (status == NodeStatus.FAILED) {
             aged.end(ticker.nanos());
         }
         if (isBroken) {
-            aged.streamBroke(aged.lastBeat(), ticker.nanos());
+            aged.recordBrokenStream(aged.lastRenewal(), ticker.nanos());
         }
-        ticker.advance(Duration.ofSeconds(silence));
+        ticker.advance(Duration.ofSeconds(ageSeconds));
         return aged;
     }
 
     @Test
-    void t1_aSuspectedNodeThatWasHeard_recovers_unlessItIsSilentForTooLongAgain() {
-        assertThat(lease.suspectIf(beat -> true)).isTrue();
+    void t1_aSuspectedNodeThatRenews_recovers_unlessItMissesHeartbeatsAgain() {
+        assertThat(lease.suspectIf(renewedAt -> true)).isTrue();
         ticker.advance(Duration.ofSeconds(30));
-        lease.beat(ticker.nanos());
+        lease.renew(ticker.nanos());
         ticker.advance(Duration.ofSeconds(25));
-        assertThat(judge(NodeStatus.SUSPECTED)).contains(Kind.RECOVER);
+        assertThat(evaluate(NodeStatus.SUSPECTED)).contains(Kind.RECOVER);
         ticker.advance(Duration.ofNanos(1));
-        assertThat(judge(NodeStatus.SUSPECTED)).isEmpty();
+        assertThat(evaluate(NodeStatus.SUSPECTED)).isEmpty();
     }
 
     @Test
-    void t1_aBeatThatComesWhileItsNodeIsFoundSilent_preventsTheSuspicion_orTakesItBack() {
-        assertNoBeatIsLost(() -> ticker.advance(Duration.ofSeconds(26)));
+    void t1_aHeartbeatRacingWithTheAgeCheck_preventsOrClearsTheSuspicion() {
+        assertNoHeartbeatIsLost(() -> ticker.advance(Duration.ofSeconds(26)));
     }
 
     @Test
-    void t1_aBeatThatComesWhileItsStreamIsFoundBroken_preventsTheSuspicion_orTakesItBack() {
-        assertNoBeatIsLost(() -> {
-            lease.streamBroke(lease.lastBeat(), ticker.nanos());
+    void t1_aHeartbeatRacingWithTheBrokenStreamCheck_preventsOrClearsTheSuspicion() {
+        assertNoHeartbeatIsLost(() -> {
+            lease.recordBrokenStream(lease.lastRenewal(), ticker.nanos());
             ticker.advance(Duration.ofSeconds(3));
         });
     }
 
-    /** Tries the moments of a look one by one, until the beat would come after it. */
-    private void assertNoBeatIsLost(Runnable reason) {
-        for (int moment = 1; ; moment++) {
+    /**
+     * Asserts that a heartbeat is never lost when it races with the evaluation of a lease. The evaluation is repeated
+     * with a heartbeat injected at the first clock read, then at the second, and so on. Each time, either the node must
+     * not be suspected, or the lease must show that it was renewed after the node became suspected.
+     */
+    private void assertNoHeartbeatIsLost(Runnable causeSuspicion) {
+        for (int clockRead = 1; ; clockRead++) {
             lease = new Lease(NODE_1, ticker.nanos());
-            reason.run();
-            readsUntilBeat = moment;
-            Optional<Kind> verdict = judge(NodeStatus.ACTIVE);
-            if (readsUntilBeat > 0) {
+            causeSuspicion.run();
+            readsUntilHeartbeat = clockRead;
+            Optional<Kind> verdict = evaluate(NodeStatus.ACTIVE);
+            if (readsUntilHeartbeat > 0) {
                 assertThat(verdict).contains(Kind.SUSPECT);
-                assertThat(moment).isGreaterThan(1);
+                assertThat(clockRead).isGreaterThan(1);
                 return;
             }
-            assertThat(verdict.isEmpty() || lease.wasHeardSinceSuspected())
-                    .as("beat at moment %s, found %s", moment, verdict)
+            assertThat(verdict.isEmpty() || lease.wasRenewedSinceSuspected())
+                    .as("heartbeat at clock read %s, verdict %s", clockRead, verdict)
                     .isTrue();
         }
     }
 
     private long nanos() {
         long now = ticker.nanos();
-        if (readsUntilBeat > 0 && --readsUntilBeat == 0) {
-            lease.beat(now);
+        if (readsUntilHeartbeat > 0 && --readsUntilHeartbeat == 0) {
+            lease.renew(now);
         }
         return now;
     }
 
-    private Optional<Kind> judge(NodeStatus status) {
+    private Optional<Kind> evaluate(NodeStatus status) {
         Node node = new Node(
                 NODE_1,
                 new NodeDetails("10.0.0.1", 5000, List.of(), Map.of()),
@@ -156,6 +172,6 @@ class LeaseRulesTest {
                 1,
                 Instant.EPOCH,
                 1);
-        return rules.judge(node, lease).map(LeaseVerdict::kind);
+        return rules.evaluate(node, lease).map(LeaseVerdict::kind);
     }
 }

@@ -9,13 +9,13 @@ import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.SettleLeases;
 import io.rollcall.server.testing.Eventually;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,25 +25,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Silence → suspected → failed → forgotten, on a clock that the test moves, through the real writer. */
+/**
+ * Tests how sweeps (periodic checks of all leases) move a node from active to suspected, to failed, and finally out of
+ * the node list. The tests use a fake clock and a real registry.
+ */
 class LeaseSweeperTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
     private static final NodeId NODE_1 = NodeId.of(1);
-    private static final Settings SETTINGS = TestSettings.INITIAL
+    private static final Settings SETTINGS = TestSettings.DEFAULTS
             .with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(10))
             .with(Setting.NODE_TIMEOUT, Duration.ofSeconds(60))
             .with(Setting.FAILED_RETENTION, Duration.ofMinutes(10));
 
-    private final ForgetfulStore store = new ForgetfulStore();
+    private final FakeRegistryStore store = new FakeRegistryStore();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private Registry registry;
     private LeaseSweeper sweeper;
 
     @BeforeEach
-    void oneNode() throws Exception {
-        // In no time: a commit that a test holds for a while is not one that is stuck.
+    void setUp() throws Exception {
+        // Freeze the registry's clock, so that the registry does not report a stuck commit when a test blocks the
+        // store.
         registry = Registry.open(store, List.of(ALPHA, BETA), List.of(leases), Clock.systemUTC(), () -> 0);
         sweeper = new LeaseSweeper(registry, leases, SETTINGS, ticker, Clock.systemUTC());
         Registrations.register(registry.of(ALPHA), 1, 11);
@@ -56,30 +60,30 @@ class LeaseSweeperTest {
     }
 
     @Test
-    void t1_aSilentNode_isSuspected_andActiveAgainWhenItBeats() {
+    void t1_aNodeThatMissesHeartbeats_isSuspected_untilItRenews() {
         sweepAfter(Duration.ofSeconds(25));
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(1));
         assertThat(status()).isEqualTo("suspected");
-        assertThat(leases.beat(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
         sweepAfter(Duration.ZERO);
         assertThat(status()).isEqualTo("active");
     }
 
     @Test
-    void t2_aNodeSilentForLongerThanTheTimeout_hasFailed_andMustRegisterAnew() {
+    void t2_aNodePastTheTimeout_expires_andMustRegisterAgain() {
         sweepAfter(Duration.ofSeconds(60));
         assertThat(status()).isEqualTo("suspected");
         sweepAfter(Duration.ofMillis(1));
         assertThat(status()).isEqualTo("failed");
-        assertThat(leases.beat(ALPHA, NODE_1, 11).join()).isFalse();
+        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isFalse();
         Registrations.register(registry.of(ALPHA), 1, 12);
         assertThat(status()).isEqualTo("active");
-        assertThat(leases.beat(ALPHA, NODE_1, 12).join()).isTrue();
+        assertThat(leases.renew(ALPHA, NODE_1, 12).join()).isTrue();
     }
 
     @Test
-    void aFailedNode_isForgotten_afterItsTimeOnView() {
+    void aFailedNode_isForgotten_afterTheRetentionPeriod() {
         sweepAfter(Duration.ofSeconds(61));
         sweepAfter(Duration.ofMinutes(10));
         assertThat(status()).isEqualTo("failed");
@@ -88,19 +92,19 @@ class LeaseSweeperTest {
     }
 
     @Test
-    void aNodeThatKeepsBeating_isNeverSuspected() {
+    void aNodeThatKeepsRenewing_isNeverSuspected() {
         for (int i = 0; i < 100; i++) {
             sweepAfter(Duration.ofSeconds(20));
             assertThat(status()).isEqualTo("active");
-            assertThat(leases.beat(ALPHA, NODE_1, 11).join()).isTrue();
+            assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
         }
     }
 
-    /** T4: what kept the gateway from hearing the node is not held against the node. */
+    /** Time during which the gateway could not receive heartbeats does not count against a lease (T4). */
     @Test
-    void t4_aGatewayThatWasStopped_expiresNobodyForIt() {
+    void t4_aGatewayPause_doesNotCountAgainstLeases() {
         sweepAfter(Duration.ofSeconds(20));
-        stopFor(Duration.ofMinutes(10));
+        pauseGatewayFor(Duration.ofMinutes(10));
         sweepAfter(Duration.ZERO);
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(38));
@@ -110,15 +114,15 @@ class LeaseSweeperTest {
     }
 
     @Test
-    void t4_aStoreThatCannotBeWritten_costsNobodyItsLease() {
+    void t4_anUnwritableStore_expiresNoLease() {
         sweepAfter(Duration.ofSeconds(20));
-        store.fail(true);
+        store.setFailing(true);
         assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 2, 22))
-                .hasMessageContaining("could not be made durable");
+                .hasMessageContaining("could not be written to the store");
         sweepAfter(Duration.ofMinutes(10));
         assertThat(status()).isEqualTo("active");
         assertThat(leases.find(ALPHA).find(NODE_1, 11).hasEnded()).isFalse();
-        store.fail(false);
+        store.setFailing(false);
         await().until(() -> registry.storeHealth().isWritable());
         sweepAfter(Duration.ofSeconds(30));
         assertThat(status()).isEqualTo("suspected");
@@ -127,50 +131,54 @@ class LeaseSweeperTest {
     }
 
     /**
-     * The lease once ended as soon as its expiry was decided: the node was told {@code not_found}, could not register
-     * anew, and was acknowledged again after a restart.
+     * Regression test. The gateway used to treat a lease as expired before the expiry was committed. If the commit
+     * failed, the node received {@code not_found} and could not register again. After a gateway restart, heartbeats
+     * from the supposedly expired session were then acknowledged again.
      */
     @Test
-    void d2_t2_anExpiryThatCannotBeCommitted_costsNoLease_andTheBeatThatCameMeanwhileCounts() {
+    void d2_t2_anExpiryThatFailsToCommit_keepsTheLease_andPendingHeartbeatsRenewIt() {
         sweepAfter(Duration.ofSeconds(60));
         store.holdNextCommit();
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         store.awaitHeldCommit();
-        CompletableFuture<Boolean> first = leases.beat(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> first = leases.renew(ALPHA, NODE_1, 11);
         ticker.advance(Duration.ofMillis(100));
-        CompletableFuture<Boolean> second = leases.beat(ALPHA, NODE_1, 11);
-        assertThat(first).as("nothing is known yet").isNotDone();
+        CompletableFuture<Boolean> second = leases.renew(ALPHA, NODE_1, 11);
+        assertThat(first).as("the outcome of the expiry is still pending").isNotDone();
         assertThat(leases.find(ALPHA).find(NODE_1, 11).hasEnded()).isFalse();
-        store.fail(true);
+        store.setFailing(true);
         store.releaseHeldCommit();
         assertThat(first.join()).isTrue();
         assertThat(second.join()).isTrue();
-        assertThat(leases.find(ALPHA).find(NODE_1, 11).lastBeat())
-                .as("the later one's time")
+        assertThat(leases.find(ALPHA).find(NODE_1, 11).lastRenewal())
+                .as("the time of the second heartbeat")
                 .isEqualTo(ticker.nanos() & ~3);
         assertThat(status()).isEqualTo("suspected");
-        store.fail(false);
+        store.setFailing(false);
         await().until(() -> registry.storeHealth().isWritable());
         sweepAfter(Duration.ofSeconds(1));
         assertThat(status()).isEqualTo("active");
     }
 
     @Test
-    void t2_aBeatDuringTheCommitOfItsExpiry_isToldNotFound_onceThatIsCommitted() {
+    void t2_aHeartbeatDuringTheExpiryCommit_getsNotFound_afterTheCommit() {
         sweepAfter(Duration.ofSeconds(60));
         store.holdNextCommit();
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         store.awaitHeldCommit();
-        CompletableFuture<Boolean> beat = leases.beat(ALPHA, NODE_1, 11);
-        assertThat(beat).isNotDone();
+        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
+        assertThat(heartbeat).isNotDone();
         store.releaseHeldCommit();
-        assertThat(beat.join()).isFalse();
+        assertThat(heartbeat.join()).isFalse();
         assertThat(status()).isEqualTo("failed");
     }
 
-    /** Its node is removed in the same batch, before the verdict is decided: the removal is the end. */
+    /**
+     * A sweep seals a node's lease (blocks renewals) and queues the lease's expiry, but a removal of the same node is
+     * already in the queue. The removal runs first and must end the lease, even though the lease is sealed.
+     */
     @Test
     void t2_aSealedLease_whoseNodeIsRemovedFirst_ends() {
         sweepAfter(Duration.ofSeconds(60));
@@ -182,51 +190,61 @@ class LeaseSweeperTest {
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         assertThat(lease.isSealed()).isTrue();
-        CompletableFuture<Boolean> beat = leases.beat(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
         store.releaseHeldCommit();
         other.join();
         removed.join();
-        assertThat(beat.join()).isFalse();
+        assertThat(heartbeat.join()).isFalse();
         assertThat(lease.hasEnded()).isTrue();
         assertThat(status()).isEqualTo("gone");
     }
 
-    /** Then nobody else ends the lease: those of its namespace are no longer held. */
+    /**
+     * Normally, {@link Leases} ends a lease when the expiry is committed. If the gateway stops serving the namespace
+     * before the commit completes, the sweeper must end the lease instead, so that a heartbeat waiting for the commit
+     * still gets a reply.
+     */
     @Test
-    void t2_aSealedLease_whoseNamespaceIsServedNoMore_endsWithItsExpiry() {
+    void t2_aSealedLease_stillExpires_ifItsNamespaceIsNoLongerServed() {
         sweepAfter(Duration.ofSeconds(60));
         store.holdNextCommit();
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         store.awaitHeldCommit();
-        CompletableFuture<Boolean> beat = leases.beat(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
         registry.unserve(ALPHA);
         store.releaseHeldCommit();
-        assertThat(beat).succeedsWithin(Eventually.TIMEOUT).isEqualTo(false);
+        assertThat(heartbeat).succeedsWithin(Eventually.TIMEOUT).isEqualTo(false);
     }
 
-    /** A look that fails in the middle leaves nobody without an answer for good. */
+    /**
+     * Before expiring a lease, a sweep seals it, which means that the node's heartbeats wait until the expiry has
+     * succeeded or failed. If the sweep itself then fails, those heartbeats must not wait forever.
+     */
     @Test
-    void aLeaseLeftSealed_isReleasedByTheNextLook() {
+    void aLeaseLeftSealed_isUnsealedByTheNextSweep() {
         sweepAfter(Duration.ofSeconds(20));
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
-        assertThat(lease.sealIf(beat -> true)).isTrue();
-        CompletableFuture<Boolean> beat = leases.beat(ALPHA, NODE_1, 11);
+        assertThat(lease.sealIf(heartbeat -> true)).isTrue();
+        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
         sweepAfter(Duration.ofSeconds(1));
-        assertThat(beat.join()).isTrue();
+        assertThat(heartbeat.join()).isTrue();
         assertThat(status()).isEqualTo("active");
     }
 
-    /** One commit of all of them once let no other tenant's change through for seconds. */
+    /**
+     * Regression test. The sweeper used to commit all status changes from one sweep together, which blocked other
+     * tenants' writes for seconds.
+     */
     @Test
-    void p1_manyNodesThatFallSilentAtOnce_areSettledInParts_andOthersHaveTheirTurnBetween() {
-        holdTheFirstPartOfThreeHundred();
+    void p1_manySuspicions_areCommittedInBatches_interleavedWithOtherNamespaces() {
+        blockFirstBatchOfSuspicions();
         int before = store.batches().size();
         CompletableFuture<Integer> suspectedBefore = registry.of(BETA)
                 .submit(Registrations.command(1, 1))
                 .thenApply(registered -> registry.of(ALPHA).state().suspected());
         store.releaseHeldCommit();
-        assertThat(suspectedBefore.join()).isLessThanOrEqualTo(2 * NamespaceSweep.MOST_AT_ONCE);
+        assertThat(suspectedBefore.join()).isLessThanOrEqualTo(2 * NamespaceSweep.MAX_BATCH_SIZE);
         await().untilAsserted(
                         () -> assertThat(registry.of(ALPHA).state().suspected()).isEqualTo(300));
         assertThat(store.batches().subList(before, store.batches().size()))
@@ -235,14 +253,14 @@ class LeaseSweeperTest {
     }
 
     @Test
-    void t1_nodesThatAreHeardAgain_beforeTheirPartHasItsTurn_areNotSuspected() {
-        holdTheFirstPartOfThreeHundred();
-        assertThat(leases.beat(ALPHA, NODE_1, 11).join()).isTrue();
+    void t1_nodesThatRenewBeforeTheirBatchIsSubmitted_areNotSuspected() {
+        blockFirstBatchOfSuspicions();
+        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
         for (int node = 2; node <= 300; node++) {
-            assertThat(leases.beat(ALPHA, NodeId.of(node), node).join()).isTrue();
+            assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
         }
         store.releaseHeldCommit();
-        await().until(() -> registry.of(ALPHA).state().suspected() == NamespaceSweep.MOST_AT_ONCE);
+        await().until(() -> registry.of(ALPHA).state().suspected() == NamespaceSweep.MAX_BATCH_SIZE);
         sweepAfter(Duration.ofSeconds(1));
         await().until(() -> registry.of(ALPHA).state().suspected() == 0);
         assertThat(store.batches().stream()
@@ -250,38 +268,44 @@ class LeaseSweeperTest {
                         .flatMap(changes -> changes.entries().stream())
                         .filter(entry -> entry.change() instanceof Change.NodeChanged changed
                                 && changed.node().status() == NodeStatus.SUSPECTED))
-                .hasSize(NamespaceSweep.MOST_AT_ONCE);
+                .hasSize(NamespaceSweep.MAX_BATCH_SIZE);
     }
 
-    /** A stop would wait for all of them, and give up after ten seconds. */
+    /**
+     * Verifies that shutdown discards any batches of status changes that have not been submitted yet. Committing all of
+     * them could take longer than the ten-second shutdown timeout.
+     */
     @Test
-    void aStop_waitsOnlyForThePartThatIsUnderWay() {
-        holdTheFirstPartOfThreeHundred();
+    void shutdown_waitsOnlyForTheBatchInFlight() {
+        blockFirstBatchOfSuspicions();
         sweeper.close();
         store.releaseHeldCommit();
         registry.close();
-        assertThat(registry.of(ALPHA).state().suspected()).isEqualTo(NamespaceSweep.MOST_AT_ONCE);
+        assertThat(registry.of(ALPHA).state().suspected()).isEqualTo(NamespaceSweep.MAX_BATCH_SIZE);
     }
 
-    /** The leases of those that were to come later are running again, too. */
+    /**
+     * Verifies that when one batch of expiries fails to commit, the leases in that batch and in all later batches can
+     * be renewed again.
+     */
     @Test
-    void d2_aPartThatCannotBeCommitted_costsNoLease_andTheNextSweepTriesAgain() {
+    void d2_aBatchThatFailsToCommit_expiresNoLease_andTheNextSweepRetries() {
         for (int node = 2; node <= 600; node++) {
             Registrations.register(registry.of(ALPHA), node, node);
         }
         sweepAfter(Duration.ofSeconds(60));
         for (int node = 101; node <= 600; node++) {
-            assertThat(leases.beat(ALPHA, NodeId.of(node), node).join()).isTrue();
+            assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
         }
-        store.fail(true);
+        store.setFailing(true);
         ticker.advance(Duration.ofMillis(1));
         sweeper.sweep();
         for (int node : List.of(2, 100)) {
-            assertThat(leases.beat(ALPHA, NodeId.of(node), node))
+            assertThat(leases.renew(ALPHA, NodeId.of(node), node))
                     .succeedsWithin(Eventually.TIMEOUT)
                     .isEqualTo(true);
         }
-        store.fail(false);
+        store.setFailing(false);
         await().until(() -> registry.storeHealth().isWritable());
         sweeper.sweep();
         await().untilAsserted(
@@ -289,19 +313,21 @@ class LeaseSweeperTest {
     }
 
     @Test
-    void t1_aBrokenStream_thatDoesNotComeBackWithinTheGrace_makesItsNodeSuspected_untilItBeats() {
+    void t1_aStreamBrokenPastTheGracePeriod_makesItsNodeSuspected_untilItRenews() {
         breakStream();
         sweepAfter(Duration.ofSeconds(2));
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(1));
         assertThat(status()).isEqualTo("suspected");
         sweepAfter(Duration.ofSeconds(5));
-        assertThat(status()).as("silence alone is too short, yet no beat came").isEqualTo("suspected");
-        assertThat(leases.beat(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(status()).as("only a heartbeat clears the suspicion").isEqualTo("suspected");
+        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
         sweepAfter(Duration.ofSeconds(1));
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(5));
-        assertThat(status()).as("that stream is forgotten").isEqualTo("active");
+        assertThat(status())
+                .as("the broken stream no longer causes a suspicion")
+                .isEqualTo("active");
     }
 
     @Test
@@ -314,47 +340,48 @@ class LeaseSweeperTest {
     }
 
     @Test
-    void t1_aNodeHeardAgainWithinTheGrace_isNoEventAtAll() {
+    void t1_aRenewalWithinTheGracePeriod_causesNoChange() {
         long before = registry.of(ALPHA).state().revision();
         breakStream();
         sweepAfter(Duration.ofSeconds(1));
-        assertThat(leases.beat(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
         sweepAfter(Duration.ofSeconds(10));
         assertThat(registry.of(ALPHA).state().revision()).isEqualTo(before);
     }
 
     @Test
-    void t4_theGraceOfABrokenStream_doesNotRun_whileTheGatewayIsStopped() {
+    void t4_theStreamGracePeriod_excludesGatewayPauses() {
         breakStream();
-        stopFor(Duration.ofMinutes(1));
+        pauseGatewayFor(Duration.ofMinutes(1));
         sweepAfter(Duration.ZERO);
         assertThat(status()).isEqualTo("active");
     }
 
     /**
-     * A registry in memory begins empty, and its nodes register again within the node timeout. Planted bugs: counted from
-     * the gateway's start for all namespaces; pauses counted.
+     * An in-memory registry starts empty, and nodes must register again. The node list therefore counts as complete
+     * only after one node timeout has elapsed. Verifies that this waiting time is measured separately for each
+     * namespace and excludes gateway pauses.
      */
     @Test
-    void allNodesAreHeard_aNodeTimeoutAfterTheirNamespaceBegan_pausesNotCounted() {
+    void theNodeList_isCompleteOneNodeTimeoutAfterPromotion_excludingPauses() {
         NamespaceName later = new NamespaceName("later");
         sweepAfter(Duration.ofSeconds(60));
-        assertThat(sweeper.hasHeardAll(ALPHA)).isFalse();
+        assertThat(sweeper.hasCompleteNodeList(ALPHA)).isFalse();
         registry.serve(later);
         sweepAfter(Duration.ofMillis(1));
-        assertThat(sweeper.hasHeardAll(ALPHA)).isTrue();
-        assertThat(sweeper.hasHeardAll(later)).isFalse();
-        stopFor(Duration.ofMinutes(10));
+        assertThat(sweeper.hasCompleteNodeList(ALPHA)).isTrue();
+        assertThat(sweeper.hasCompleteNodeList(later)).isFalse();
+        pauseGatewayFor(Duration.ofMinutes(10));
         sweepAfter(Duration.ofSeconds(55));
-        assertThat(sweeper.hasHeardAll(later)).isFalse();
+        assertThat(sweeper.hasCompleteNodeList(later)).isFalse();
         sweepAfter(Duration.ofSeconds(5));
-        assertThat(sweeper.hasHeardAll(later)).isTrue();
+        assertThat(sweeper.hasCompleteNodeList(later)).isTrue();
         registry.unserve(later);
-        assertThat(sweeper.hasHeardAll(later)).isFalse();
+        assertThat(sweeper.hasCompleteNodeList(later)).isFalse();
     }
 
     @Test
-    void leasesAreLookedAt_aTwentiethOfTheirTimeApart_withinBounds() {
+    void theSweepPeriod_isATwentiethOfTheTimeout_withinBounds() {
         assertThat(LeaseSweeper.period(Duration.ofHours(1))).isEqualTo(Duration.ofSeconds(1));
         assertThat(LeaseSweeper.period(Duration.ofSeconds(10))).isEqualTo(Duration.ofMillis(500));
         assertThat(LeaseSweeper.period(Duration.ofMillis(100))).isEqualTo(Duration.ofMillis(20));
@@ -364,12 +391,15 @@ class LeaseSweeperTest {
         ticker.advance(Duration.ofMillis(1));
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
         long now = ticker.nanos();
-        assertThat(lease.beat(now)).isEqualTo(Lease.Beat.COUNTS);
-        lease.streamBroke(now, now);
+        assertThat(lease.renew(now)).isEqualTo(Lease.RenewResult.RENEWED);
+        lease.recordBrokenStream(now, now);
     }
 
-    /** Of as many silent nodes, whose sweep has begun: the suspicion of the first part is being committed. */
-    private void holdTheFirstPartOfThreeHundred() {
+    /**
+     * Registers 300 nodes, lets them miss heartbeats, and blocks the commit that marks the first batch of them as
+     * suspected.
+     */
+    private void blockFirstBatchOfSuspicions() {
         for (int node = 2; node <= 300; node++) {
             Registrations.register(registry.of(ALPHA), node, node);
         }
@@ -380,27 +410,30 @@ class LeaseSweeperTest {
         store.awaitHeldCommit();
     }
 
-    private void stopFor(Duration time) {
+    private void pauseGatewayFor(Duration time) {
         ticker.advance(time);
     }
 
-    /** Sweeps once a period, as it does in life: a longer step would be an absence. */
+    /**
+     * Advances the clock by the given time, one sweep period at a time, and sweeps after each step. Advancing the clock
+     * in a single step would be treated as a gateway pause.
+     */
     private void sweepAfter(Duration time) {
         Duration period = LeaseSweeper.period(SETTINGS.get(Setting.NODE_TIMEOUT));
-        Duration left = time;
-        for (; left.compareTo(period) > 0; left = left.minus(period)) {
+        Duration remaining = time;
+        for (; remaining.compareTo(period) > 0; remaining = remaining.minus(period)) {
             ticker.advance(period);
             sweep();
         }
-        ticker.advance(left);
+        ticker.advance(remaining);
         sweep();
     }
 
     private void sweep() {
         sweeper.sweep();
-        // Commands of one namespace are decided in order: once this empty one is, the sweep's are.
+        // Wait for the sweep's changes by submitting an empty command, since a namespace's commands run in order.
         registry.of(ALPHA)
-                .submit(new SettleLeases(List.of(), Clock.systemUTC().instant()))
+                .submit(new ApplyLeaseVerdicts(List.of(), Clock.systemUTC().instant()))
                 .join();
     }
 
@@ -408,7 +441,7 @@ class LeaseSweeperTest {
         return registry.of(ALPHA)
                 .state()
                 .node(NODE_1)
-                .map(node -> node.status().word())
+                .map(node -> node.status().wireName())
                 .orElse("gone");
     }
 }

@@ -3,8 +3,8 @@ package io.rollcall.server.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.RefusedException;
-import io.rollcall.server.liveness.Lease.Beat;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.liveness.Lease.RenewResult;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -22,129 +22,143 @@ class LeaseTest {
     private final Lease lease = new Lease(NODE_1, 0);
 
     @Test
-    void t1_aLease_doesNotEnd_beforeItsLastBeatPlusTheTimeout() {
-        assertThat(lease.beat(5 * SECOND)).isEqualTo(Beat.COUNTS);
-        assertThat(endsAt(lease, 15 * SECOND)).isFalse();
-        assertThat(endsAt(lease, 15 * SECOND + 4)).isTrue();
+    void t1_aLease_doesNotExpire_beforeItsLastRenewalPlusTheTimeout() {
+        assertThat(lease.renew(5 * SECOND)).isEqualTo(RenewResult.RENEWED);
+        assertThat(tryExpire(lease, 15 * SECOND)).isFalse();
+        assertThat(tryExpire(lease, 15 * SECOND + 4)).isTrue();
     }
 
     @Test
-    void t2_anEndedLease_isNeverAcknowledgedAgain() {
-        assertThat(endsAt(lease, 11 * SECOND)).isTrue();
-        assertThat(lease.beat(11 * SECOND)).isEqualTo(Beat.TOO_LATE);
-        assertThat(lease.await(12 * SECOND).join()).isFalse();
+    void t2_anExpiredLease_isNeverRenewed() {
+        assertThat(tryExpire(lease, 11 * SECOND)).isTrue();
+        assertThat(lease.renew(11 * SECOND)).isEqualTo(RenewResult.EXPIRED);
+        assertThat(lease.renewAsync(12 * SECOND).join()).isFalse();
         lease.unseal();
-        assertThat(lease.beat(12 * SECOND)).isEqualTo(Beat.TOO_LATE);
+        assertThat(lease.renew(12 * SECOND)).isEqualTo(RenewResult.EXPIRED);
         assertThat(lease.hasEnded()).isTrue();
-        assertThat(lease.silence(12 * SECOND)).isEqualTo(12 * SECOND);
+        assertThat(lease.heartbeatAge(12 * SECOND)).isEqualTo(12 * SECOND);
     }
 
     @Test
-    void ofTwoBeats_theLaterCounts_inWhicheverOrderTheyArrive() {
-        lease.beat(8 * SECOND);
-        lease.beat(3 * SECOND);
-        assertThat(lease.silence(9 * SECOND)).isEqualTo(SECOND);
+    void anOutOfOrderHeartbeat_doesNotMoveTheRenewalTimeBack() {
+        lease.renew(8 * SECOND);
+        lease.renew(3 * SECOND);
+        assertThat(lease.heartbeatAge(9 * SECOND)).isEqualTo(SECOND);
     }
 
     @Test
-    void theMonotonicClock_mayBeNegative_andRunOver() {
-        long nearTheEnd = Long.MAX_VALUE - SECOND;
-        Lease late = new Lease(NODE_1, nearTheEnd);
-        assertThat(late.beat(nearTheEnd + 2 * SECOND)).isEqualTo(Beat.COUNTS);
-        assertThat(late.silence(nearTheEnd + 5 * SECOND)).isBetween(3 * SECOND, 3 * SECOND + 4);
-        assertThat(endsAt(late, nearTheEnd + 13 * SECOND)).isTrue();
+    void theMonotonicClock_mayBeNegative_andOverflow() {
+        long nearOverflow = Long.MAX_VALUE - SECOND;
+        Lease overflowing = new Lease(NODE_1, nearOverflow);
+        assertThat(overflowing.renew(nearOverflow + 2 * SECOND)).isEqualTo(RenewResult.RENEWED);
+        assertThat(overflowing.heartbeatAge(nearOverflow + 5 * SECOND)).isBetween(3 * SECOND, 3 * SECOND + 4);
+        assertThat(tryExpire(overflowing, nearOverflow + 13 * SECOND)).isTrue();
     }
 
     @Test
-    void t1_aSuspicion_isTakenBackByABeat_andByNothingElse() {
-        lease.beat(5 * SECOND);
-        assertThat(lease.suspectIf(beat -> beat == 4 * SECOND)).isFalse();
-        assertThat(lease.suspectIf(beat -> beat == 5 * SECOND)).isTrue();
-        assertThat(lease.wasHeardSinceSuspected()).isFalse();
-        lease.beat(6 * SECOND);
-        assertThat(lease.wasHeardSinceSuspected()).isTrue();
+    void t1_aSuspicion_isClearedOnlyByAHeartbeat() {
+        lease.renew(5 * SECOND);
+        assertThat(lease.suspectIf(renewedAt -> renewedAt == 4 * SECOND)).isFalse();
+        assertThat(lease.suspectIf(renewedAt -> renewedAt == 5 * SECOND)).isTrue();
+        assertThat(lease.wasRenewedSinceSuspected()).isFalse();
+        lease.renew(6 * SECOND);
+        assertThat(lease.wasRenewedSinceSuspected()).isTrue();
     }
 
-    /** After a takeover a lease may begin in the future; a suspected node that beats is active all the same. */
+    /**
+     * When a gateway becomes a namespace's owner, it extends each lease by moving the lease's last renewal time into
+     * the future. A heartbeat that arrives before that time must still make a suspected node active again.
+     */
     @Test
-    void t1_aSuspicion_isTakenBackByABeat_alsoWhileTheLeaseRunsOnCredit() {
-        Lease credited = new Lease(NODE_1, 8 * SECOND);
-        credited.suspected(true);
-        assertThat(credited.wasHeardSinceSuspected()).isFalse();
-        credited.beat(2 * SECOND);
-        assertThat(credited.wasHeardSinceSuspected()).isTrue();
-        assertThat(credited.isSuspected()).as("until its recovery is committed").isTrue();
-        assertThat(endsAt(credited, 18 * SECOND))
-                .as("its time is not shortened")
+    void t1_aSuspicion_isClearedByAHeartbeat_evenOnAnExtendedLease() {
+        Lease extended = new Lease(NODE_1, 8 * SECOND);
+        extended.setSuspected(true);
+        assertThat(extended.wasRenewedSinceSuspected()).isFalse();
+        extended.renew(2 * SECOND);
+        assertThat(extended.wasRenewedSinceSuspected()).isTrue();
+        assertThat(extended.isSuspected())
+                .as("still suspected until the recovery is committed")
+                .isTrue();
+        assertThat(tryExpire(extended, 18 * SECOND))
+                .as("the heartbeat does not shorten the extended lease")
                 .isFalse();
     }
 
-    /** After a restart a suspected node has a new lease, which nobody beat yet. */
+    /**
+     * After a gateway restart, a suspected node gets a new lease. Creating that lease must not count as a heartbeat,
+     * which would clear the suspicion.
+     */
     @Test
-    void t1_aNewLease_isNoSignOfLife() {
-        assertThat(new Lease(NODE_1, 5 * SECOND + 1).wasHeardSinceSuspected()).isFalse();
+    void t1_aNewLease_doesNotCountAsAHeartbeat() {
+        assertThat(new Lease(NODE_1, 5 * SECOND + 1).wasRenewedSinceSuspected()).isFalse();
     }
 
     @Test
-    void aBrokenStream_isForgotten_onceTheSessionIsHeardAgain() {
-        lease.beat(5 * SECOND);
-        lease.streamBroke(5 * SECOND, 7 * SECOND);
+    void aBrokenStream_isClearedByARenewal() {
+        lease.renew(5 * SECOND);
+        lease.recordBrokenStream(5 * SECOND, 7 * SECOND);
         assertThat(lease.brokenStream()).isEqualTo(new Lease.BrokenStream(5 * SECOND, 7 * SECOND));
-        lease.beat(8 * SECOND);
+        lease.renew(8 * SECOND);
         assertThat(lease.brokenStream()).isNull();
     }
 
-    /** A client that lost its connection is often back before the gateway learns that the old one is gone. */
+    /**
+     * A client that lost its connection often reconnects before the gateway notices that the old connection has closed.
+     */
     @Test
-    void aStreamThatBreaks_afterTheSessionWasHeardElsewhere_isNoEvent() {
-        lease.beat(5 * SECOND);
-        lease.beat(6 * SECOND);
-        lease.streamBroke(5 * SECOND, 7 * SECOND);
+    void aStreamThatBreaks_afterARenewalOnAnotherStream_isIgnored() {
+        lease.renew(5 * SECOND);
+        lease.renew(6 * SECOND);
+        lease.recordBrokenStream(5 * SECOND, 7 * SECOND);
         assertThat(lease.brokenStream()).isNull();
     }
 
     @Test
-    void ofTwoBrokenStreams_theOneThatWasHeardLast_counts_inWhicheverOrderTheyBreak() {
-        lease.beat(5 * SECOND);
-        lease.beat(6 * SECOND);
-        lease.streamBroke(6 * SECOND, 7 * SECOND);
-        lease.streamBroke(5 * SECOND, 8 * SECOND);
+    void theBrokenStreamWithTheLatestHeartbeat_isKept_regardlessOfOrder() {
+        lease.renew(5 * SECOND);
+        lease.renew(6 * SECOND);
+        lease.recordBrokenStream(6 * SECOND, 7 * SECOND);
+        lease.recordBrokenStream(5 * SECOND, 8 * SECOND);
         assertThat(lease.brokenStream()).isEqualTo(new Lease.BrokenStream(6 * SECOND, 7 * SECOND));
     }
 
     @Test
-    void d2_aSealedLease_thatIsUnsealed_runsOn_fromTheLatestBeatThatWaited() {
-        assertThat(lease.sealIf(beat -> true)).isTrue();
-        assertThat(lease.beat(11 * SECOND)).isEqualTo(Beat.WAITS);
-        CompletableFuture<Boolean> first = lease.await(12 * SECOND);
-        CompletableFuture<Boolean> second = lease.await(11 * SECOND);
+    void d2_anUnsealedLease_resumesFromTheLatestWaitingHeartbeat() {
+        assertThat(lease.sealIf(renewedAt -> true)).isTrue();
+        assertThat(lease.renew(11 * SECOND)).isEqualTo(RenewResult.PENDING);
+        CompletableFuture<Boolean> first = lease.renewAsync(12 * SECOND);
+        CompletableFuture<Boolean> second = lease.renewAsync(11 * SECOND);
         assertThat(first).isNotDone();
-        assertThat(lease.silence(12 * SECOND)).as("it does not count yet").isEqualTo(12 * SECOND);
+        assertThat(lease.heartbeatAge(12 * SECOND))
+                .as("waiting heartbeats have not renewed the lease yet")
+                .isEqualTo(12 * SECOND);
         lease.unseal();
         assertThat(first.join()).isTrue();
         assertThat(second.join()).isTrue();
         assertThat(lease.isRunning()).isTrue();
-        assertThat(lease.silence(12 * SECOND)).isZero();
+        assertThat(lease.heartbeatAge(12 * SECOND)).isZero();
         lease.unseal();
-        assertThat(lease.await(13 * SECOND).join()).isTrue();
+        assertThat(lease.renewAsync(13 * SECOND).join()).isTrue();
     }
 
     @Test
-    void d2_aSealedLease_thatIsUnsealed_whileNobodyWaited_runsOn_fromItsLastBeat() {
-        lease.beat(5 * SECOND);
-        assertThat(lease.sealIf(beat -> true)).isTrue();
+    void d2_anUnsealedLeaseWithoutWaiters_resumesFromItsLastRenewal() {
+        lease.renew(5 * SECOND);
+        assertThat(lease.sealIf(renewedAt -> true)).isTrue();
         lease.unseal();
         assertThat(lease.isRunning()).isTrue();
-        assertThat(lease.lastBeat()).isEqualTo(5 * SECOND);
+        assertThat(lease.lastRenewal()).isEqualTo(5 * SECOND);
     }
 
     @Test
-    void t2_aSealedLease_thatEnds_tellsWhoWaited_once() {
+    void t2_aSealedLeaseThatExpires_notifiesItsWaitersOnce() {
         assertThat(lease.isRunning()).isTrue();
-        assertThat(lease.sealIf(beat -> true)).isTrue();
+        assertThat(lease.sealIf(renewedAt -> true)).isTrue();
         assertThat(lease.isRunning()).isFalse();
-        assertThat(lease.sealIf(beat -> true)).as("it is sealed already").isFalse();
-        CompletableFuture<Boolean> waiting = lease.await(11 * SECOND);
+        assertThat(lease.sealIf(renewedAt -> true))
+                .as("the lease is already sealed")
+                .isFalse();
+        CompletableFuture<Boolean> waiting = lease.renewAsync(11 * SECOND);
         lease.end(12 * SECOND);
         lease.unseal();
         assertThat(waiting.join()).isFalse();
@@ -154,14 +168,17 @@ class LeaseTest {
         assertThat(lease.endedAt()).isEqualTo(12 * SECOND);
     }
 
-    /** A client may send one heartbeat after the other and give each up, while a disk hangs. */
+    /**
+     * If the commit of an expiry hangs on a slow disk, a client may keep timing out and sending new heartbeats. Only a
+     * limited number of these heartbeats may wait for the commit.
+     */
     @Test
-    void whoWaitsForOneSeal_costsBoundedMemory_theOldestIsRefused() {
-        lease.sealIf(beat -> true);
-        CompletableFuture<Boolean> oldest = lease.await(1);
+    void waitingHeartbeats_areBounded_andTheOldestIsRefused() {
+        lease.sealIf(renewedAt -> true);
+        CompletableFuture<Boolean> oldest = lease.renewAsync(1);
         List<CompletableFuture<Boolean>> rest = new ArrayList<>();
-        for (int i = 0; i < Lease.MOST_WAITING; i++) {
-            rest.add(lease.await(2));
+        for (int i = 0; i < Lease.MAX_WAITERS; i++) {
+            rest.add(lease.renewAsync(2));
         }
         assertThatThrownBy(oldest::join).hasCauseInstanceOf(RefusedException.class);
         assertThat(rest).noneMatch(CompletableFuture::isDone);
@@ -169,8 +186,8 @@ class LeaseTest {
         assertThat(rest).allMatch(CompletableFuture::join);
     }
 
-    private static boolean endsAt(Lease lease, long now) {
-        boolean isSealed = lease.sealIf(beat -> now - beat > TIMEOUT);
+    private static boolean tryExpire(Lease lease, long now) {
+        boolean isSealed = lease.sealIf(renewedAt -> now - renewedAt > TIMEOUT);
         if (isSealed) {
             lease.end(now);
         }

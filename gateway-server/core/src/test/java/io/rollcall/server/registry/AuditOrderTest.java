@@ -4,10 +4,10 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
 import java.time.Clock;
@@ -18,26 +18,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** On record before it happens: in which order the writer tells its audit log, the store, the listeners and the asker. */
+/**
+ * Verifies that a change is written to the audit log before it takes effect. The tests check the order in which the
+ * writer logs the change, commits it, notifies the listeners and replies to the caller.
+ */
 class AuditOrderTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
 
     private final List<String> order = new CopyOnWriteArrayList<>();
-    private final ForgetfulStore kept = new ForgetfulStore();
-    private final AtomicInteger probesOfTheRecord = new AtomicInteger();
-    private final AtomicInteger probesOfTheStore = new AtomicInteger();
-    private volatile Exception trouble;
+    private final FakeRegistryStore delegate = new FakeRegistryStore();
+    private final AtomicInteger auditProbes = new AtomicInteger();
+    private final AtomicInteger storeProbes = new AtomicInteger();
+    private volatile Exception injectedFailure;
     private Registry registry;
 
-    /** Tells what it is told, and has trouble where the test wants it. */
-    private final class TalkativeAuditSink implements AuditSink {
+    /** Records each call, and throws the failure that the test has injected. */
+    private final class RecordingAuditSink implements AuditSink {
         @Override
-        public void intend(List<CommandOutcome> outcomes) throws IOException {
+        public void recordIntent(List<CommandOutcome> outcomes) throws IOException {
             outcomes.forEach(outcome -> order.add("intended " + outcome.name()));
-            if (trouble instanceof RuntimeException defect) {
-                throw defect;
+            if (injectedFailure instanceof RuntimeException bug) {
+                throw bug;
             }
-            if (trouble instanceof IOException failure) {
+            if (injectedFailure instanceof IOException failure) {
                 throw failure;
             }
         }
@@ -48,34 +51,34 @@ class AuditOrderTest {
         }
 
         @Override
-        public void refused(CommandOutcome outcome) {
+        public void recordRefusal(CommandOutcome outcome) {
             order.add("refused " + outcome.name());
         }
 
         @Override
         public void probe() throws IOException {
-            probesOfTheRecord.incrementAndGet();
-            if (trouble instanceof IOException failure) {
+            auditProbes.incrementAndGet();
+            if (injectedFailure instanceof IOException failure) {
                 throw failure;
             }
         }
     }
 
-    private final class TalkativeStore extends ForwardingStore {
-        TalkativeStore() {
-            super(kept);
+    private final class RecordingStore extends ForwardingStore {
+        RecordingStore() {
+            super(delegate);
         }
 
         @Override
         public void commit(List<NamespaceChanges> batch) throws IOException {
             order.add("committing");
-            kept.commit(batch);
+            delegate.commit(batch);
             order.add("committed");
         }
 
         @Override
         public void probe() throws IOException {
-            probesOfTheStore.incrementAndGet();
+            storeProbes.incrementAndGet();
             super.probe();
         }
     }
@@ -92,8 +95,8 @@ class AuditOrderTest {
             }
         };
         registry = Registry.open(
-                new TalkativeStore(),
-                new TalkativeAuditSink(),
+                new RecordingStore(),
+                new RecordingAuditSink(),
                 List.of(ALPHA),
                 List.of(watcher),
                 Clock.systemUTC(),
@@ -118,47 +121,50 @@ class AuditOrderTest {
     }
 
     @Test
-    void d2_aChange_isIntended_thenCommitted_thenSeen_thenAnswered() {
+    void d2_aChange_isAudited_thenCommitted_thenPublished_thenAcknowledged() {
         register(1, 11);
         assertThat(order).containsExactly("intended RegisterNode", "committing", "committed", "seen", "answered");
     }
 
     @Test
-    void whatCannotBePutOnRecord_isNotCommitted_andNotRetracted() {
-        trouble = new IOException("no room");
+    void aChangeThatCannotBeAudited_isNeitherCommittedNorRetracted() {
+        injectedFailure = new IOException("disk full");
         assertRefused(Refusal.AUDIT_UNAVAILABLE, 1);
         assertThat(order).containsExactly("intended RegisterNode");
         assertThat(registry.storeHealth().isWritable()).isFalse();
-        trouble = null;
+        injectedFailure = null;
         await().until(() -> registry.storeHealth().isWritable());
         register(1, 11);
         assertThat(order).endsWith("intended RegisterNode", "committing", "committed", "seen", "answered");
     }
 
     @Test
-    void aDefectOfTheAuditSink_refusesTheChange_andDoesNotEndTheWriter() {
-        trouble = new IllegalStateException("a defect");
+    void aBugInTheAuditSink_refusesTheChange_butDoesNotStopTheWriter() {
+        injectedFailure = new IllegalStateException("simulated bug");
         assertRefused(Refusal.AUDIT_UNAVAILABLE, 1);
         assertThat(order).containsExactly("intended RegisterNode");
-        trouble = null;
+        injectedFailure = null;
         register(1, 11);
         assertThat(order).contains("answered");
     }
 
     @Test
-    void whatCouldNotBeCommitted_isRetractedOnce_andNotIntendedWhileTheStoreIsKnownToFail() {
-        kept.fail(true);
+    void aFailedCommit_isRetractedOnce_andNothingIsAuditedWhileTheStoreIsFailing() {
+        delegate.setFailing(true);
         assertRefused(Refusal.STORE_UNAVAILABLE, 1);
         assertThat(order).containsExactly("intended RegisterNode", "committing", "retracted");
         assertRefused(Refusal.STORE_UNAVAILABLE, 2);
         assertThat(order).hasSize(3);
-        kept.fail(false);
+        delegate.setFailing(false);
         register(3, 33);
         assertThat(order.subList(3, order.size()))
                 .containsExactly("intended RegisterNode", "committing", "committed", "seen", "answered");
     }
 
-    /** The second probe begins after the first one has told. */
+    /**
+     * Asserts that the store is still reported as unwritable after a health probe. Waits for two probes, because the
+     * start of the second probe proves that the result of the first has been recorded.
+     */
     private void assertStaysUnwritable(AtomicInteger probes) {
         int before = probes.get();
         await().until(() -> probes.get() >= before + 2);
@@ -166,21 +172,21 @@ class AuditOrderTest {
     }
 
     @Test
-    void d3_aRecordThatStillFails_isNotTakenForOneThatWorks() {
-        trouble = new IOException("no room");
+    void d3_anAuditLogThatKeepsFailing_staysUnwritable() {
+        injectedFailure = new IOException("disk full");
         assertRefused(Refusal.AUDIT_UNAVAILABLE, 1);
-        assertStaysUnwritable(probesOfTheRecord);
+        assertStaysUnwritable(auditProbes);
     }
 
     @Test
-    void d3_aStoreThatStillFails_isNotTakenForOneThatWorks() {
-        kept.fail(true);
+    void d3_aStoreThatKeepsFailing_staysUnwritable() {
+        delegate.setFailing(true);
         assertRefused(Refusal.STORE_UNAVAILABLE, 1);
-        assertStaysUnwritable(probesOfTheStore);
+        assertStaysUnwritable(storeProbes);
     }
 
     @Test
-    void anObjection_isTold_andNeverIntended() {
+    void aRejectedReport_isAuditedAsARefusal_notAsAChange() {
         assertThat(Registrations.report(registry.of(ALPHA), 1, 11, 7)).isFalse();
         assertThat(order).containsExactly("refused UpdateLeader");
         register(1, 11);

@@ -7,7 +7,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
-import io.rollcall.server.testing.TestTenure;
+import io.rollcall.server.testing.TestOwnership;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** How decided commands are distributed among commits. Each commit has a row for each namespace and each change of a node. */
+/**
+ * Tests how the changes of several commands are packed into size-limited commits. A commit writes one store row per
+ * namespace and one row per node change.
+ */
 class BatchTest {
-    /** So many nodes register in each of two namespaces. */
+    /** The number of nodes that register in each of the two namespaces. */
     private static final int NODES = 5;
 
     private final List<Decision> decisions = new ArrayList<>();
@@ -40,38 +43,42 @@ class BatchTest {
 
     private static int rows(List<NamespaceChanges> changes) {
         return changes.stream()
-                .mapToInt(
-                        of -> 1 + of.entries().stream().mapToInt(LogEntry::rows).sum())
+                .mapToInt(namespaceChanges -> 1
+                        + namespaceChanges.entries().stream()
+                                .mapToInt(LogEntry::rows)
+                                .sum())
                 .sum();
     }
 
     private static long bytes(List<NamespaceChanges> changes) {
         return changes.stream()
-                .flatMap(of -> of.entries().stream())
-                .mapToLong(LogEntry::heldBytes)
+                .flatMap(namespaceChanges -> namespaceChanges.entries().stream())
+                .mapToLong(LogEntry::estimatedBytes)
                 .sum();
     }
 
     @Test
-    void whatFits_isOneCommit() {
-        int all = 2 + 2 * NODES;
-        assertThat(Batch.pack(decisions, new Limits(all, Long.MAX_VALUE))).hasSize(1);
-        assertThat(Batch.pack(decisions, new Limits(all - 1, Long.MAX_VALUE))).hasSize(2);
+    void decisionsWithinTheLimits_formOneCommit() {
+        int totalRows = 2 + 2 * NODES;
+        assertThat(Batch.pack(decisions, new Limits(totalRows, Long.MAX_VALUE))).hasSize(1);
+        assertThat(Batch.pack(decisions, new Limits(totalRows - 1, Long.MAX_VALUE)))
+                .hasSize(2);
     }
 
     @Test
-    void eachCommit_isWithinTheRows_andHasAsManyAsFit() {
-        for (int most = 2; most <= 2 + 2 * NODES; most++) {
-            List<Batch> batches = Batch.pack(decisions, new Limits(most, Long.MAX_VALUE));
+    void eachCommit_isFilledUpToTheRowLimit() {
+        for (int maxRows = 2; maxRows <= 2 + 2 * NODES; maxRows++) {
+            List<Batch> batches = Batch.pack(decisions, new Limits(maxRows, Long.MAX_VALUE));
             for (Batch batch : batches) {
-                assertThat(rows(batch.changes())).isLessThanOrEqualTo(most);
+                assertThat(rows(batch.changes())).isLessThanOrEqualTo(maxRows);
             }
             for (Batch full : batches.subList(0, batches.size() - 1)) {
-                // One more would be a row, and another one if it is of the next namespace.
-                assertThat(rows(full.changes())).isGreaterThan(most - 2);
+                // A full batch may be one row short of the limit, because the first change to a namespace needs two
+                // rows: one for the node and one for the namespace.
+                assertThat(rows(full.changes())).isGreaterThan(maxRows - 2);
             }
             assertThat(batches.stream().flatMap(batch -> batch.outcomes().stream()))
-                    .as("in their order")
+                    .as("outcomes keep their order")
                     .containsExactlyElementsOf(decisions.stream()
                             .map(decision -> decision.outcome().orElseThrow())
                             .toList());
@@ -79,27 +86,31 @@ class BatchTest {
     }
 
     @Test
-    void eachCommit_isWithinTheBytes_unlessItIsOneChange() {
-        long each = decisions.get(1).bytes();
-        for (Batch batch : Batch.pack(decisions, new Limits(100, 2 * each))) {
-            assertThat(bytes(batch.changes())).isBetween(each, 2 * each);
+    void eachCommit_staysWithinTheByteLimit_unlessItHasOnlyOneChange() {
+        long bytesPerDecision = decisions.get(1).bytes();
+        for (Batch batch : Batch.pack(decisions, new Limits(100, 2 * bytesPerDecision))) {
+            assertThat(bytes(batch.changes())).isBetween(bytesPerDecision, 2 * bytesPerDecision);
         }
         assertThat(Batch.pack(decisions, new Limits(100, 1))).hasSize(2 * NODES);
     }
 
-    /** Its slot may be another gateway's by now: the commit has compared only those in which it changed something. */
+    /**
+     * Verifies that a command that changes nothing gets a reply only after the gateway has confirmed ownership of the
+     * namespace. The confirmation is needed even if the same batch commits changes to other namespaces, because a
+     * commit proves ownership only of the changed namespaces.
+     */
     @Test
-    void aCommitInOneNamespace_provesNothingOfAnother() {
+    void aCommitInOneNamespace_doesNotConfirmOwnershipOfAnother() {
         NamespaceState empty = NamespaceState.empty(Instant.EPOCH);
         NamespaceRegistry other = new NamespaceRegistry(new NamespaceName("gamma"), empty, woken -> {});
-        TestTenure tenure = new TestTenure(Duration.ZERO);
-        other.decideBy(tenure);
+        TestOwnership ownership = new TestOwnership(Duration.ZERO);
+        other.setOwnership(ownership);
         Pending<?> removal = pending(Registrations.removal(1, 1));
         decisions.add(Decision.of(other, removal, empty));
 
-        Batch.pack(decisions, Limits.NONE).get(0).answer();
+        Batch.pack(decisions, Limits.NONE).get(0).reply();
         assertThat(removal.reply()).isNotDone();
-        tenure.confirmed().complete(null);
+        ownership.confirmed().complete(null);
         assertThat(removal.reply()).isCompleted();
     }
 }

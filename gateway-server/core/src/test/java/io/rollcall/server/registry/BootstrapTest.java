@@ -4,29 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Who founds the cluster: promises B1, B3, B4 and B6 as the pure decision keeps them. */
+/**
+ * Tests which node bootstraps the cluster (B1, B3, B4 and B6). The commands run synchronously, without a store or a
+ * writer thread.
+ */
 class BootstrapTest {
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     @Test
-    void b1_theFirstNodeFounds_andNobodyElse() {
-        assertThat(alpha.register(1, 11).isFounder()).isTrue();
-        assertThat(alpha.register(2, 22).isFounder()).isFalse();
-        assertThat(alpha.register(3, 33).isFounder()).isFalse();
-        assertThat(alpha.state().bootstrap().founder()).isEqualTo(DecidedNamespace.session(1, 11));
+    void b1_onlyTheFirstNode_bootstraps() {
+        assertThat(alpha.register(1, 11).isBootstrapNode()).isTrue();
+        assertThat(alpha.register(2, 22).isBootstrapNode()).isFalse();
+        assertThat(alpha.register(3, 33).isBootstrapNode()).isFalse();
+        assertThat(alpha.state().bootstrap().bootstrapNode()).isEqualTo(SynchronousNamespace.session(1, 11));
     }
 
     @Test
-    void b1_theFoundersRetry_getsTheSameAnswer_thoughConfirmedMeanwhile() {
+    void b1_aRetryByTheBootstrapNode_getsTheSameReply_evenAfterConfirmation() {
         alpha.register(1, 11);
         alpha.register(2, 22);
         RegisterNode.Registration retry = alpha.register(1, 11);
-        assertThat(retry.isFounder()).isTrue();
+        assertThat(retry.isBootstrapNode()).isTrue();
         assertThat(retry.isNew()).isFalse();
     }
 
     @Test
-    void aClusterIsInitiated_onceANodeWasToldToFound_andNoMoreAfterAReset() {
+    void bootstrap_isInitiatedByAGrant_andClearedByAReset() {
         assertThat(alpha.state().bootstrap().isInitiated()).isFalse();
         alpha.register(1, 11);
         assertThat(alpha.state().bootstrap().isInitiated()).isTrue();
@@ -35,37 +38,37 @@ class BootstrapTest {
     }
 
     @Test
-    void b3_theHolderItself_inANewIncarnation_isToldAgain_inTheNextEpoch() {
+    void b3_theHolderInANewIncarnation_getsTheGrantAgain_inTheNextEpoch() {
         alpha.register(1, 11);
-        assertThat(alpha.register(1, 12).isFounder()).isTrue();
+        assertThat(alpha.register(1, 12).isBootstrapNode()).isTrue();
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(2);
     }
 
     @Test
-    void b3_afterTheHolderExpired_theNextNodeFounds_inTheNextEpoch() {
+    void b3_afterTheHolderExpires_theNextNodeBootstraps_inTheNextEpoch() {
         alpha.register(1, 11);
         alpha.expire(1);
-        assertThat(alpha.register(2, 22).isFounder()).isTrue();
+        assertThat(alpha.register(2, 22).isBootstrapNode()).isTrue();
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(2);
     }
 
     @Test
-    void b3_afterTheHolderLeft_theNextNodeFounds() {
+    void b3_afterTheHolderLeaves_theNextNodeBootstraps() {
         alpha.register(1, 11);
         alpha.remove(1, 11);
-        assertThat(alpha.register(2, 22).isFounder()).isTrue();
+        assertThat(alpha.register(2, 22).isBootstrapNode()).isTrue();
     }
 
     @Test
-    void b3_anotherNodesRegistration_confirms() {
+    void b3_anotherNodesRegistration_confirmsTheGrant() {
         alpha.register(1, 11);
         alpha.register(2, 22);
         assertThat(alpha.state().bootstrap().confirmed()).isTrue();
-        assertThat(alpha.register(1, 12).isFounder()).isFalse();
+        assertThat(alpha.register(1, 12).isBootstrapNode()).isFalse();
     }
 
     @Test
-    void b3_anAcceptedLeaderReport_confirms() {
+    void b3_anAcceptedLeaderReport_confirmsTheGrant() {
         alpha.register(1, 11);
         assertThat(alpha.state().bootstrap().confirmed()).isFalse();
         alpha.report(1, 11, 1, 1);
@@ -73,36 +76,36 @@ class BootstrapTest {
     }
 
     @Test
-    void b4_onceFounded_nobodyIsToldAgain_thoughAllNodesAreGone() {
+    void b4_afterConfirmation_noNodeBootstrapsAgain_evenIfAllNodesAreGone() {
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.remove(1, 11);
         alpha.expire(2);
-        assertThat(alpha.register(3, 33).isFounder()).isFalse();
-        assertThat(alpha.register(1, 12).isFounder()).isFalse();
+        assertThat(alpha.register(3, 33).isBootstrapNode()).isFalse();
+        assertThat(alpha.register(1, 12).isBootstrapNode()).isFalse();
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(1);
     }
 
     @Test
-    void b6_theFounderLeadsAtOnce_whichDoesNotConfirm() {
+    void b6_theBootstrapNode_isLeaderImmediately_withoutConfirmingTheGrant() {
         alpha.register(1, 11);
         assertThat(alpha.leader()).isEqualTo(1);
         assertThat(alpha.state().bootstrap().confirmed()).isFalse();
     }
 
     @Test
-    void aMemberOfAFoundedCluster_isNeverToldToFound_andTellsAForgetfulGatewayThatThereIsOne() {
-        assertThat(alpha.register(1, 11, 4).isFounder()).isFalse();
-        assertThat(alpha.register(2, 22).isFounder()).isFalse();
+    void aMemberOfAnExistingCluster_neverBootstraps_andAnEmptyRegistryAdoptsItsEpoch() {
+        assertThat(alpha.register(1, 11, 4).isBootstrapNode()).isFalse();
+        assertThat(alpha.register(2, 22).isBootstrapNode()).isFalse();
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(4);
     }
 
     @Test
-    void anOlderClientThatRegistersAgain_keepsItsImplicitSession() {
-        assertThat(alpha.register(1, 0).isFounder()).isTrue();
+    void aLegacyClientThatRegistersAgain_keepsItsImplicitSession() {
+        assertThat(alpha.register(1, 0).isBootstrapNode()).isTrue();
         RegisterNode.Registration again = alpha.register(1, 0);
         assertThat(again.isNew()).isFalse();
-        assertThat(again.isFounder()).isTrue();
+        assertThat(again.isBootstrapNode()).isTrue();
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(1);
     }
 }

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A command that changes more than fits into a commit, such as a reset that ends thousands of older sessions. */
+/**
+ * Tests how a command's changes are split when they do not fit into one commit. For example, resetting the bootstrap
+ * state can end the sessions of thousands of legacy clients.
+ */
 class DecisionTest {
     private static final int NODES = 1_000;
 
@@ -45,10 +48,10 @@ class DecisionTest {
     }
 
     @Test
-    void b4_itsParts_fit_followOnEachOther_andLeadToTheSameState() {
+    void b4_theParts_fitTheLimits_areConsecutive_andLeadToTheSameState() {
         Decision whole = reset();
         Limits limits = new Limits(100, Long.MAX_VALUE);
-        List<Decision> parts = whole.within(limits);
+        List<Decision> parts = whole.splitToFit(limits);
         assertThat(parts).hasSizeGreaterThan(NODES / limits.rows());
         List<LogEntry> entries = new ArrayList<>();
         NamespaceState state = whole.before();
@@ -63,33 +66,36 @@ class DecisionTest {
         assertThat(state).isEqualTo(whole.after());
     }
 
-    /** Between a new epoch and the end of the old leader's term nobody may look. */
+    /**
+     * Verifies that when the bootstrap state is reset, the new epoch and the removal of the leader are committed
+     * together, so that no reader sees the new epoch with the old leader.
+     */
     @Test
-    void b4_whatChangesNoNode_staysTogether() {
+    void b4_entriesThatChangeNoNode_stayInOnePart() {
         for (int rows = 3; rows < 12; rows++) {
-            List<Decision> parts = reset().within(new Limits(rows, Long.MAX_VALUE));
+            List<Decision> parts = reset().splitToFit(new Limits(rows, Long.MAX_VALUE));
             List<LogEntry> last = parts.get(parts.size() - 1).entries();
             assertThat(last.stream().filter(entry -> entry.rows() == 0))
-                    .as("epoch and leader")
+                    .as("the epoch change and the leader change")
                     .hasSize(2);
             assertThat(last.get(0).rows()).isPositive();
         }
     }
 
     @Test
-    void itsCaller_isAnsweredAfterTheLastPart() {
-        List<Decision> parts = reset().within(new Limits(100, Long.MAX_VALUE));
+    void theCaller_getsItsReplyAfterTheLastPart() {
+        List<Decision> parts = reset().splitToFit(new Limits(100, Long.MAX_VALUE));
         CompletableFuture<?> reply = parts.get(0).command().reply();
-        parts.subList(0, parts.size() - 1).forEach(part -> part.answer().run());
+        parts.subList(0, parts.size() - 1).forEach(part -> part.responder().run());
         assertThat(reply).isNotDone();
-        parts.get(parts.size() - 1).answer().run();
+        parts.get(parts.size() - 1).responder().run();
         assertThat(reply).isCompleted();
     }
 
     @Test
-    void aLargeEntry_isAloneInItsPart() {
+    void anOversizedEntry_getsItsOwnPart() {
         Decision whole = reset();
-        assertThat(whole.within(new Limits(100, 1))).hasSize((int)
+        assertThat(whole.splitToFit(new Limits(100, 1))).hasSize((int)
                 whole.entries().stream().filter(entry -> entry.rows() > 0).count());
     }
 }

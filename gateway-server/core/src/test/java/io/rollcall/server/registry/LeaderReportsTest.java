@@ -5,23 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who leads: promises L1 to L4 as the pure decision keeps them. */
+/**
+ * Tests the rules for leader reports (L1 to L4). The commands run synchronously, without a store or a writer thread.
+ */
 class LeaderReportsTest {
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     @BeforeEach
-    void threeNodes() {
+    void registerThreeNodes() {
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.register(3, 33);
     }
 
     @Test
-    void l1_aReportWithAnOlderTerm_isRefused_sayingWhatWouldHaveBeenAccepted() {
+    void l1_aReportWithAnOlderTerm_isRefused_withTheExpectedTerm() {
         alpha.report(1, 11, 2, 7);
         ReportLeader.Report stale = alpha.report(3, 33, 3, 4);
         assertThat(stale.accepted()).isFalse();
-        assertThat(stale.message()).isEqualTo("term: 4 (expected: > 7, led by node 2)");
+        assertThat(stale.message()).isEqualTo("term: 4 (expected: > 7; the current term was won by node 2)");
         assertThat(alpha.leader()).isEqualTo(2);
     }
 
@@ -36,7 +38,10 @@ class LeaderReportsTest {
         assertThat(alpha.state().leader().conflict()).isNull();
     }
 
-    /** A claimant that insists would take a revision each time. */
+    /**
+     * Verifies that repeating a conflicting leader report creates no new revision. A node that keeps claiming
+     * leadership must not cause a write with every report.
+     */
     @Test
     void l2_aConflict_isRecordedOnce_forEachClaimantAndTerm() {
         alpha.report(1, 11, 2, 7);
@@ -53,7 +58,7 @@ class LeaderReportsTest {
     }
 
     @Test
-    void l2_alsoAfterTheTermsLeaderIsGone() {
+    void l2_aSecondClaimant_isRefused_evenAfterTheTermsLeaderExpired() {
         alpha.report(1, 11, 2, 7);
         alpha.expire(2);
         assertThat(alpha.report(3, 33, 3, 7).accepted()).isFalse();
@@ -61,7 +66,7 @@ class LeaderReportsTest {
     }
 
     @Test
-    void l3_whenTheLeadersLeaseEnds_nobodyLeads_andTheTermStays() {
+    void l3_whenTheLeadersLeaseExpires_theLeaderIsCleared_andTheTermIsKept() {
         alpha.report(1, 11, 2, 7);
         alpha.expire(2);
         assertThat(alpha.leader()).isZero();
@@ -70,7 +75,7 @@ class LeaderReportsTest {
     }
 
     @Test
-    void l3_whenTheLeaderRegistersAnew_nobodyLeads_untilItSaysSoItself() {
+    void l3_whenTheLeaderRegistersAgain_thereIsNoLeader_untilItReportsItself() {
         alpha.report(1, 11, 2, 7);
         alpha.register(2, 23);
         assertThat(alpha.leader()).isZero();
@@ -81,7 +86,7 @@ class LeaderReportsTest {
     }
 
     @Test
-    void l4_aReportWithoutATerm_isAcceptedOnlyWhileNoTermedOneHasBeen() {
+    void l4_aReportWithoutATerm_isAcceptedOnlyBeforeTheFirstReportWithATerm() {
         assertThat(alpha.report(1, 11, 2, 0).accepted()).isTrue();
         assertThat(alpha.leader()).isEqualTo(2);
         alpha.report(1, 11, 3, 1);
@@ -90,7 +95,7 @@ class LeaderReportsTest {
     }
 
     @Test
-    void aRepeatedReport_isAcceptedAgain_andTakesNoRevision() {
+    void aRepeatedReport_isAccepted_withoutANewRevision() {
         alpha.report(1, 11, 2, 7);
         long before = alpha.state().revision();
         assertThat(alpha.report(3, 33, 2, 7).accepted()).isTrue();
@@ -98,9 +103,10 @@ class LeaderReportsTest {
     }
 
     @Test
-    void aReport_byOrAboutANodeThatIsNotThere_fails() {
+    void aReport_fromOrAboutAnUnregisteredNode_fails() {
         assertThat(alpha.report(9, 99, 1, 7).accepted()).isFalse();
-        assertThat(alpha.report(1, 11, 9, 7).message()).isEqualTo("leader_id: 9 (expected: a registered node)");
+        assertThat(alpha.report(1, 11, 9, 7).message())
+                .isEqualTo("leader_id: node 9 is not registered, so it cannot be the leader");
         assertThat(alpha.report(1, 10, 1, 7).accepted()).isFalse();
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -9,19 +9,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One command, asked of the server's pure decision and of {@link RegistryModel} alike; both replies are words. A kind
- * of command is one record here and one line in {@link RandomCommands}.
+ * A test command that is run against both the real registry code and the reference {@link RegistryModel}. Both runs
+ * return the reply as a string, so that the replies can be compared. To add a kind of command, add a record here and a
+ * case to {@link RandomCommands}.
  */
 interface ModelCommand {
 
-    String ask(DecidedNamespace server, long now);
+    String runOn(SynchronousNamespace server, long now);
 
-    String ask(RegistryModel model, long now);
+    String runOn(RegistryModel model, long now);
 
-    /** A node registers; incarnation 0: it chose none. */
+    /** A node registers. An incarnation (session id) of 0 means that the node sent none. */
     record Register(int node, int port, long incarnation, long memberOfEpoch) implements ModelCommand {
         @Override
-        public String ask(DecidedNamespace server, long now) {
+        public String runOn(SynchronousNamespace server, long now) {
             NodeDetails details = new NodeDetails("10.0.0." + node, port, List.of("raft"), Map.of());
             try {
                 RegisterNode.Registration registration = server.decide(new RegisterNode(
@@ -32,54 +33,54 @@ interface ModelCommand {
                         Registrations.UNBOUNDED,
                         Instant.ofEpochSecond(now)));
                 return (registration.isNew() ? "registered" : "updated")
-                        + (registration.isFounder() ? ", found" : ", join");
+                        + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
             } catch (RefusedException e) {
                 return e.refusal().name();
             }
         }
 
         @Override
-        public String ask(RegistryModel model, long now) {
+        public String runOn(RegistryModel model, long now) {
             return model.register(node, port, incarnation, memberOfEpoch, now);
         }
     }
 
-    /** A node is taken out, by itself or by an operator. */
+    /** A node is removed, at its own request or by an operator. */
     record Remove(int node, long incarnation, boolean byOperator) implements ModelCommand {
         @Override
-        public String ask(DecidedNamespace server, long now) {
+        public String runOn(SynchronousNamespace server, long now) {
             RemoveNode.Removal removal =
                     server.decide(new RemoveNode(NodeId.of(node), incarnation, byOperator, Instant.ofEpochSecond(now)));
             return removal.found() ? "removed" : "not_found";
         }
 
         @Override
-        public String ask(RegistryModel model, long now) {
+        public String runOn(RegistryModel model, long now) {
             return model.remove(node, incarnation, byOperator);
         }
     }
 
-    /** A member says who leads; term 0: not said. */
+    /** A node reports the leader. Term 0 means that the report has no term. */
     record Report(int reporter, long incarnation, int leader, long term) implements ModelCommand {
         @Override
-        public String ask(DecidedNamespace server, long now) {
+        public String runOn(SynchronousNamespace server, long now) {
             ReportLeader.Report report = server.decide(new ReportLeader(
                     NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.ofEpochSecond(now)));
             return report.accepted() ? "accepted" : "failed";
         }
 
         @Override
-        public String ask(RegistryModel model, long now) {
+        public String runOn(RegistryModel model, long now) {
             return model.report(reporter, incarnation, leader, term);
         }
     }
 
-    /** An operator resets the bootstrap; epoch 0: whichever it is. */
+    /** An operator resets the namespace's bootstrap state. Epoch 0 means the current epoch. */
     record Reset(boolean force, long epoch) implements ModelCommand {
         @Override
-        public String ask(DecidedNamespace server, long now) {
+        public String runOn(SynchronousNamespace server, long now) {
             try {
-                server.decide(new ResetBootstrap(force, epoch, "because", Instant.ofEpochSecond(now)));
+                server.decide(new ResetBootstrap(force, epoch, "test reset", Instant.ofEpochSecond(now)));
                 return "reset";
             } catch (RefusedException e) {
                 return e.refusal().name();
@@ -87,44 +88,48 @@ interface ModelCommand {
         }
 
         @Override
-        public String ask(RegistryModel model, long now) {
+        public String runOn(RegistryModel model, long now) {
             return model.reset(force, epoch);
         }
     }
 
-    /** What a sweep found; the sessions are the model's, by {@code names} also the server's. */
-    record Settle(List<Verdict> verdicts, Map<RegistryModel.Session, Incarnation> names) implements ModelCommand {
+    /**
+     * The periodic lease check (the sweep) suspects, reactivates, expires or removes nodes. Each verdict names a
+     * session in the reference model and the action to take on that session. {@code incarnations} maps each of those
+     * sessions to the corresponding incarnation (session id) in the real registry.
+     */
+    record Sweep(List<Verdict> verdicts, Map<RegistryModel.Session, Incarnation> incarnations) implements ModelCommand {
         record Verdict(RegistryModel.Session session, LeaseVerdict.Kind kind) {}
 
         @Override
-        public String ask(DecidedNamespace server, long now) {
-            List<LeaseVerdict> asked = verdicts.stream()
+        public String runOn(SynchronousNamespace server, long now) {
+            List<LeaseVerdict> serverVerdicts = verdicts.stream()
                     .map(verdict -> new LeaseVerdict(
-                            new Session(NodeId.of(verdict.session().node), names.get(verdict.session())),
+                            new Session(NodeId.of(verdict.session().node), incarnations.get(verdict.session())),
                             verdict.kind()))
                     .toList();
-            int settled = server.decide(new SettleLeases(asked, Instant.ofEpochSecond(now)));
-            for (LeaseVerdict verdict : asked) {
+            int applied = server.decide(new ApplyLeaseVerdicts(serverVerdicts, Instant.ofEpochSecond(now)));
+            for (LeaseVerdict verdict : serverVerdicts) {
                 if (verdict.kind() == LeaseVerdict.Kind.EXPIRE
                         && server.state().live(verdict.session()).isPresent()) {
-                    throw new AssertionError("T2: expired, the node is still live: " + verdict.session());
+                    throw new AssertionError("T2: the session is still live after it expired: " + verdict.session());
                 }
             }
-            return "settled " + settled;
+            return "applied " + applied;
         }
 
         @Override
-        public String ask(RegistryModel model, long now) {
-            return "settled "
+        public String runOn(RegistryModel model, long now) {
+            return "applied "
                     + verdicts.stream()
-                            .filter(verdict -> model.settle(
+                            .filter(verdict -> model.applyVerdict(
                                     verdict.session(), verdict.kind().name(), now))
                             .count();
         }
 
         @Override
         public String toString() {
-            return "Settle" + verdicts;
+            return "Sweep" + verdicts;
         }
     }
 }

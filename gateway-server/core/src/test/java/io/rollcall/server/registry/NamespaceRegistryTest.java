@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
@@ -15,22 +15,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What waits while the writer waits for the disk.
- *
- * <p>Planted bugs: as much as callers like; what was taken or refused counts for ever; what the gateway does by itself is
- * refused; who has more waiting than is taken at once gets no other turn.
+ * Tests a namespace's command queue. No writer thread runs, so commands stay queued as they would while the disk is
+ * slow.
  */
 class NamespaceRegistryTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final int NODE_BYTES = 16_000;
-    /** More than may wait. */
-    private static final int MANY = 3_000;
+    /** A number of commands that is large enough to overflow the queue. */
+    private static final int MAX_SUBMISSIONS = 3_000;
 
     private static final CallIdentity CALLER =
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "", "", "", "");
@@ -40,18 +39,26 @@ class NamespaceRegistryTest {
             new NamespaceRegistry(ALPHA, NamespaceState.empty(Instant.EPOCH), woken::add);
 
     @BeforeEach
-    void decide() {
-        alpha.decideBy(Tenure.FOREVER);
+    void becomeOwner() {
+        alpha.setOwnership(Ownership.PERMANENT);
     }
 
-    private record Sized(int heldBytes) implements Command<String> {
+    @Test
+    void aRateLimitedCommand_countsAsMuchMemoryAsTheCommandThatItWraps() {
+        var refusal = Optional.of(Refusal.RATE_EXCEEDED.because("too many writes"));
+        assertThat(RateLimitedCommand.wrapIfLimited(refusal, new SizedCommand(16_384), reply -> true)
+                        .estimatedBytes())
+                .isEqualTo(16_384);
+    }
+
+    private record SizedCommand(int estimatedBytes) implements Command<String> {
         @Override
         public String name() {
             return "Sized";
         }
 
         @Override
-        public Map<String, Object> asked() {
+        public Map<String, Object> parameters() {
             return Map.of();
         }
 
@@ -68,7 +75,7 @@ class NamespaceRegistryTest {
     }
 
     @Test
-    void b1_aRetryOfWhatIsCommitted_isAnsweredWithoutTheWriter_unlessItChangesSomething() {
+    void b1_aRetryOfACommittedCommand_bypassesTheWriter_unlessItChangesSomething() {
         RegisterNode registration = registration(5000, 11, Registrations.UNBOUNDED);
         Draft draft = new Draft(alpha.state());
         registration.decide(draft);
@@ -76,31 +83,31 @@ class NamespaceRegistryTest {
 
         assertThat(alpha.submit(CALLER, registration))
                 .isCompletedWithValueMatching(
-                        again -> !again.isNew() && again.isFounder() && again.state() == draft.state());
+                        retry -> !retry.isNew() && retry.isBootstrapNode() && retry.state() == draft.state());
         assertThat(woken).isEmpty();
 
         alpha.submit(CALLER, registration(5000, 12, Registrations.UNBOUNDED));
         assertThat(alpha.submit(CALLER, registration))
-                .as("after one that waits")
+                .as("a retry waits while another command is queued")
                 .isNotDone();
-        alpha.take(Integer.MAX_VALUE);
+        alpha.dequeue(Integer.MAX_VALUE);
         assertThat(alpha.submit(CALLER, registration))
-                .as("after one that is being decided")
+                .as("a retry waits while another command is in progress")
                 .isNotDone();
-        alpha.take(Integer.MAX_VALUE);
-        alpha.decided();
+        alpha.dequeue(Integer.MAX_VALUE);
+        alpha.finishTurn();
         assertThat(alpha.submit(CALLER, registration)).isDone();
         woken.clear();
 
         assertThat(alpha.submit(CALLER, registration(5001, 11, Registrations.UNBOUNDED)))
-                .as("another port")
+                .as("a registration with a different port is queued")
                 .isNotDone();
         assertThat(alpha.submit(CALLER, registration(5000, 12, Registrations.UNBOUNDED)))
-                .as("another session")
+                .as("a registration with a different incarnation is queued")
                 .isNotDone();
         Settings noMetadata = Registrations.UNBOUNDED.with(Setting.QUOTA_METADATA, 0L);
         assertThat(alpha.submit(CALLER, registration(50000, 11, noMetadata)))
-                .as("more than the quota allows")
+                .as("a registration that exceeds the metadata quota is queued")
                 .isNotDone();
         assertThat(woken).containsExactly(alpha);
     }
@@ -111,44 +118,48 @@ class NamespaceRegistryTest {
     }
 
     @Test
-    void changesThatWait_areBoundedBySize_untilTheyAreTaken() {
+    void theQueue_isBoundedBySize_andDequeuingFreesCapacity() {
         int accepted = 0;
         CompletableFuture<?> last = submit(CALLER);
-        for (; !last.isDone() && accepted < MANY; last = submit(CALLER)) {
+        for (; !last.isDone() && accepted < MAX_SUBMISSIONS; last = submit(CALLER)) {
             accepted++;
         }
         assertThat((long) accepted * NODE_BYTES)
-                .isBetween(NamespaceRegistry.MOST_WAITING_BYTES / 2, NamespaceRegistry.MOST_WAITING_BYTES);
+                .isBetween(NamespaceRegistry.MAX_QUEUED_BYTES / 2, NamespaceRegistry.MAX_QUEUED_BYTES);
         assertThatThrownBy(last::join)
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(RefusedException.class)
                 .cause()
-                .satisfies(why -> assertThat(((RefusedException) why).refusal()).isEqualTo(Refusal.RATE_EXCEEDED));
-        assertThat(submit(CallIdentity.GATEWAY)).as("leases end all the same").isNotDone();
-        assertThat(alpha.take(Integer.MAX_VALUE)).hasSize(accepted + 1);
+                .satisfies(cause ->
+                        assertThat(((RefusedException) cause).refusal()).isEqualTo(Refusal.RATE_EXCEEDED));
+        assertThat(submit(CallIdentity.GATEWAY))
+                .as("internal commands are still queued, so that leases can expire")
+                .isNotDone();
+        assertThat(alpha.dequeue(Integer.MAX_VALUE)).hasSize(accepted + 1);
         assertThat(submit(CALLER)).isNotDone();
     }
 
     @Test
-    void asMuchAsMayWait_isTaken_andWhatIsRefusedDoesNotCount() {
-        int overhead = new NamespaceRegistry.Pending<>(CALLER, new Sized(0), new CompletableFuture<>()).heldBytes();
-        Sized all = new Sized((int) NamespaceRegistry.MOST_WAITING_BYTES - overhead);
+    void theQueue_canBeFilledExactly_andRefusedCommandsDoNotCount() {
+        int overhead = new NamespaceRegistry.Pending<>(CALLER, new SizedCommand(0), new CompletableFuture<>())
+                .estimatedBytes();
+        SizedCommand fillsQueue = new SizedCommand((int) NamespaceRegistry.MAX_QUEUED_BYTES - overhead);
         for (int round = 1; round <= 3; round++) {
-            assertThat(alpha.submit(CALLER, all)).isNotDone();
-            assertThat(alpha.submit(CALLER, new Sized(1))).isCompletedExceptionally();
-            assertThat(alpha.take(Integer.MAX_VALUE)).hasSize(1);
+            assertThat(alpha.submit(CALLER, fillsQueue)).isNotDone();
+            assertThat(alpha.submit(CALLER, new SizedCommand(1))).isCompletedExceptionally();
+            assertThat(alpha.dequeue(Integer.MAX_VALUE)).hasSize(1);
         }
     }
 
     @Test
-    void whatIsMoreThanOneTurn_getsAnother() {
+    void commandsLeftAfterATurn_scheduleAnotherTurn() {
         for (int i = 0; i < 3; i++) {
             assertThat(submit(CALLER)).isNotDone();
         }
         assertThat(woken).containsExactly(alpha);
-        assertThat(alpha.take(2)).hasSize(2);
+        assertThat(alpha.dequeue(2)).hasSize(2);
         assertThat(woken).containsExactly(alpha, alpha);
-        assertThat(alpha.take(2)).hasSize(1);
+        assertThat(alpha.dequeue(2)).hasSize(1);
         assertThat(woken).containsExactly(alpha, alpha);
     }
 }

@@ -10,21 +10,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How much a node says about itself, for its quota and for memory. */
+/**
+ * Tests how the size of a node's details is computed for quotas and memory use. Also tests interning and port parsing.
+ */
 class NodeDetailsTest {
     private static final NodeDetails DETAILS =
             new NodeDetails("fd00::7", 5000, List.of("raft", "gossip", "€"), Map.of("zone", "a", "rack", "17"));
 
     @Test
-    void hostCapabilitiesAndMetadata_countInBytes() {
+    void hostCapabilitiesAndMetadata_areCountedInBytes() {
         assertThat(DETAILS.metadataBytes()).isEqualTo(11);
         assertThat(DETAILS.bytes()).isEqualTo(7 + 13 + 11);
     }
 
     @Test
-    void inMemory_eachWordCostsMoreThanItsText() {
-        int words = 1 + 3 + 4;
-        assertThat(DETAILS.heldBytes()).isEqualTo(DETAILS.bytes() + words * 56);
+    void theMemoryEstimate_includesOverheadPerString() {
+        int strings = 1 + 3 + 4;
+        assertThat(DETAILS.estimatedBytes()).isEqualTo(DETAILS.bytes() + strings * 56);
     }
 
     @ParameterizedTest
@@ -33,7 +35,7 @@ class NodeDetailsTest {
         assertThat(NodeDetails.parsePort(text).orElse(0)).isEqualTo(port);
     }
 
-    /** As of two requests: equal, and other objects. */
+    /** Returns details made of new string instances, as if the strings had been parsed from a request. */
     private static NodeDetails received(String zone) {
         return new NodeDetails(
                 new String("10.0.0.1"),
@@ -43,20 +45,21 @@ class NodeDetailsTest {
     }
 
     @Test
-    void whatNodesHaveInCommon_isHeldOnce() {
-        NodeDetails one = received("eu-1a");
+    void valuesThatNodesHaveInCommon_areInterned() {
+        NodeDetails first = received("eu-1a");
         NodeDetails same = received("eu-1a");
-        assertThat(same.capabilities()).isSameAs(one.capabilities());
-        assertThat(same.metadata()).isSameAs(one.metadata());
+        assertThat(same.capabilities()).isSameAs(first.capabilities());
+        assertThat(same.metadata()).isSameAs(first.metadata());
 
-        NodeDetails elsewhere = received("eu-1b");
-        assertThat(elsewhere.metadata().get("version")).isSameAs(one.metadata().get("version"));
-        assertThat(elsewhere.metadata()).containsEntry("zone", "eu-1b");
+        NodeDetails otherZone = received("eu-1b");
+        assertThat(otherZone.metadata().get("version"))
+                .isSameAs(first.metadata().get("version"));
+        assertThat(otherZone.metadata()).containsEntry("zone", "eu-1b");
     }
 
-    /** They would fill the memory of what is held once. */
+    /** Verifies that large values are not deduplicated, because caching them would use too much memory. */
     @Test
-    void longTexts_andLargeMaps_areHeldByTheirNodes() {
+    void longStringsAndLargeMaps_areNotInterned() {
         String note = "x".repeat(65);
         assertThat(received(note).metadata())
                 .isEqualTo(received(note).metadata())

@@ -14,16 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The persistent map of nodes, beside a map of the JDK.
- *
- * <p>Planted bugs: a leaf that is split loses its last node; what was derived from a leaf is lost with a change; a
- * change writes into the shared leaf.
- */
+/** Tests the immutable {@link NodeMap}, partly by comparing its behavior with that of the JDK's {@link TreeMap}. */
 class NodeMapTest {
     private static Node node(int id, long revision) {
         return new Node(
-                DecidedNamespace.session(id, id),
+                SynchronousNamespace.session(id, id),
                 new NodeDetails("10.0.0.1", 5000, List.of(), Map.of()),
                 NodeStatus.ACTIVE,
                 Instant.EPOCH,
@@ -32,19 +27,22 @@ class NodeMapTest {
                 revision);
     }
 
-    /** A map, and what it must hold for ever. */
+    /**
+     * An earlier version of the immutable map, paired with its expected nodes. Later updates must not change this
+     * version.
+     */
     private record Version(NodeMap map, List<Node> nodes) {
         void check() {
             assertThat(map.values()).containsExactlyElementsOf(nodes);
             assertThat(map.size()).isEqualTo(nodes.size());
             assertThat(map.values().size()).isEqualTo(nodes.size());
             assertThat(map.isEmpty()).isEqualTo(nodes.isEmpty());
-            assertThat(map.leaves()).allSatisfy(leaf -> assertThat(leaf.size()).isBetween(1, NodeMap.Leaf.MOST));
+            assertThat(map.leaves()).allSatisfy(leaf -> assertThat(leaf.size()).isBetween(1, NodeMap.Leaf.MAX_SIZE));
         }
     }
 
     @Test
-    void holdsWhatATreeMapHolds_andNoVersionEverChanges() {
+    void behavesLikeATreeMap_andOldVersionsNeverChange() {
         Random random = new Random(7);
         TreeMap<Integer, Node> model = new TreeMap<>();
         NodeMap map = NodeMap.empty();
@@ -72,7 +70,7 @@ class NodeMapTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 63, 64, 65, 200})
-    void aMapThatIsMadeAtOnce_findsEachNode_andTakesOthersInBetween(int count) {
+    void aBulkLoadedMap_findsEveryNode_andAcceptsInsertsBetweenThem(int count) {
         List<Node> even =
                 IntStream.rangeClosed(1, count).mapToObj(i -> node(2 * i, 1)).toList();
         NodeMap map = NodeMap.of(even);
@@ -90,16 +88,16 @@ class NodeMapTest {
     }
 
     @Test
-    void idsGivenInOrder_fillTheLeaves() {
+    void ascendingInserts_fillTheLeaves() {
         NodeMap map = NodeMap.empty();
-        for (int id = 1; id <= 10 * NodeMap.Leaf.MOST; id++) {
+        for (int id = 1; id <= 10 * NodeMap.Leaf.MAX_SIZE; id++) {
             map = map.plus(node(id, id));
         }
         assertThat(map.leaves()).hasSize(10);
     }
 
     @Test
-    void mapsOfTheSameNodes_areEqual_howeverTheyCameAbout() {
+    void mapsWithTheSameNodes_areEqual_regardlessOfInsertionOrder() {
         NodeMap up = NodeMap.empty();
         NodeMap down = NodeMap.empty();
         for (int id = 1; id <= 200; id++) {
@@ -112,9 +110,9 @@ class NodeMapTest {
     }
 
     @Test
-    void whatWasDerivedFromALeaf_isThereForTheLeafThatReplacesIt_andForNoOther() {
+    void aLeafsCachedValue_isInheritedOnlyByItsReplacement() {
         NodeMap before = NodeMap.empty();
-        for (int id = 1; id <= 3 * NodeMap.Leaf.MOST; id++) {
+        for (int id = 1; id <= 3 * NodeMap.Leaf.MAX_SIZE; id++) {
             before = before.plus(node(id, id));
         }
         before.leaves()
@@ -123,15 +121,15 @@ class NodeMapTest {
         NodeMap after = before.plus(node(70, 1_000));
         List<String> found = new ArrayList<>();
         after.leaves()
-                .forEach(leaf -> leaf.<String>derived(kept -> {
-                    found.add(kept);
-                    return kept;
+                .forEach(leaf -> leaf.<String>derived(cached -> {
+                    found.add(cached);
+                    return cached;
                 }));
         assertThat(found).containsExactly("from 1", "from 65", "from 129");
     }
 
     @Test
-    void theFirstAfterAnId_isFoundWhetherOrNotThatIdIsThere() {
+    void firstAfter_worksForPresentAndAbsentIds() {
         NodeMap map = NodeMap.empty().plus(node(2, 1)).plus(node(4, 2));
         NodeMap.Leaf leaf = map.leaves().iterator().next();
         assertThat(List.of(

@@ -14,13 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Which nodes a list has, and how many are looked at for it.
- *
- * <p>Planted bugs: a capability that a node says twice counts twice; nodes that do not match cost nothing; all nodes are
- * looked at for a page; a leaf is taken as a whole though one of its nodes has failed; the node that asks is looked for
- * in the wrong leaf; a list without a limit ends behind the first node that is left out.
- */
+/** Tests which nodes a query returns and how many nodes it examines. */
 class NodeQueryTest {
     private static NamespaceState nodes(List<String> capabilities, int count) {
         NamespaceState state = NamespaceState.empty(Instant.EPOCH);
@@ -53,24 +47,26 @@ class NodeQueryTest {
 
     @ParameterizedTest
     @MethodSource("capabilities")
-    void aNode_isListed_ifItHasAllCapabilities(List<String> its, Set<String> wanted, boolean isListed) {
-        assertThat(new NodeQuery(Set.of(), wanted, 0).find(nodes(its, 1), 0, 10).nodes())
+    void aNode_isListed_ifItHasAllCapabilities(List<String> nodeCapabilities, Set<String> required, boolean isListed) {
+        assertThat(new NodeQuery(Set.of(), required, 0)
+                        .find(nodes(nodeCapabilities, 1), 0, 10)
+                        .nodes())
                 .hasSize(isListed ? 1 : 0);
     }
 
     @Test
-    void nodesThatDoNotMatch_areLookedAtAsWell() {
-        NodeQuery.Found none =
+    void nonMatchingNodes_countAsExamined() {
+        NodeQuery.Result none =
                 new NodeQuery(Set.of(), Set.of("gossip", "x"), 0).find(nodes(List.of("raft"), 50), 0, 10);
         assertThat(none.nodes()).isEmpty();
-        assertThat(none.lookedAt()).isEqualTo(50);
+        assertThat(none.examined()).isEqualTo(50);
     }
 
     @Test
-    void aPage_looksAtTheNextNode_toKnowWhetherThereIsAnother() {
-        NodeQuery.Found page = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 7, 10);
-        assertThat(page.lookedAt()).isEqualTo(11);
-        assertThat(page.isCut()).isTrue();
+    void aPage_examinesOneExtraNode_toDetectANextPage() {
+        NodeQuery.Result page = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 7, 10);
+        assertThat(page.examined()).isEqualTo(11);
+        assertThat(page.hasMore()).isTrue();
         assertThat(page.lastId()).isEqualTo(17);
         assertThat(page.nodes())
                 .extracting(node -> node.id().value())
@@ -78,15 +74,15 @@ class NodeQueryTest {
     }
 
     @Test
-    void whereThereIsRoomForNone_noneIsLookedAt() {
-        NodeQuery.Found none = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 0, 0);
+    void aLimitOfZero_examinesNoNodes() {
+        NodeQuery.Result none = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 0, 0);
         assertThat(none.nodes()).isEmpty();
-        assertThat(none.lookedAt()).isZero();
+        assertThat(none.examined()).isZero();
     }
 
-    /** A cluster in which one in seven has failed, and one in three gossips. */
+    /** Returns a namespace state in which every seventh node has failed. */
     private static NamespaceState mixed(int count) {
-        DecidedNamespace alpha = new DecidedNamespace();
+        SynchronousNamespace alpha = new SynchronousNamespace();
         for (int id = 1; id <= count; id++) {
             alpha.register(id, id);
         }
@@ -97,7 +93,7 @@ class NodeQueryTest {
     }
 
     @Test
-    void whatIsFound_isWhatALookAtEachNodeFinds() {
+    void results_matchALinearScan() {
         for (NamespaceState state : List.of(mixed(0), mixed(1), mixed(64), mixed(300), nodes(List.of("raft"), 300))) {
             List<Node> all = new ArrayList<>(state.nodes().values());
             for (Set<NodeStatus> statuses : List.of(
@@ -119,24 +115,27 @@ class NodeQueryTest {
                             && query.statuses().contains(node.status())
                             && node.details().capabilities().containsAll(query.capabilities()))
                     .toList();
-            for (long most : List.of(1L, 63L, 64L, 65L, 128L, 1_000L, Long.MAX_VALUE)) {
-                List<Node> expected = matching.subList(0, (int) Math.min(most, matching.size()));
-                NodeQuery.Found found = query.find(state, after, most);
+            for (long limit : List.of(1L, 63L, 64L, 65L, 128L, 1_000L, Long.MAX_VALUE)) {
+                List<Node> expected = matching.subList(0, (int) Math.min(limit, matching.size()));
+                NodeQuery.Result found = query.find(state, after, limit);
                 assertThat(found.nodes()).isEqualTo(expected);
-                assertThat(found.isCut()).isEqualTo(matching.size() > most);
+                assertThat(found.hasMore()).isEqualTo(matching.size() > limit);
                 assertThat(found.lastId())
                         .isEqualTo(
                                 expected.isEmpty()
                                         ? 0
                                         : expected.get(expected.size() - 1).id().value());
-                assertThat(found.lookedAt()).isEqualTo(lookedAt(all, matching, after, most));
+                assertThat(found.examined()).isEqualTo(expectedExamined(all, matching, after, limit));
             }
         }
     }
 
-    /** All up to the first that no longer has room. */
-    private static int lookedAt(List<Node> all, List<Node> matching, int after, long most) {
-        int last = matching.size() > most ? matching.get((int) most).id().value() : Integer.MAX_VALUE;
+    /**
+     * Returns how many nodes a query should examine. A query stops at the first matching node that does not fit into
+     * the page, or at the end of the node list.
+     */
+    private static int expectedExamined(List<Node> all, List<Node> matching, int after, long limit) {
+        int last = matching.size() > limit ? matching.get((int) limit).id().value() : Integer.MAX_VALUE;
         return (int) all.stream()
                 .filter(node -> node.id().value() > after && node.id().value() <= last)
                 .count();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusalStatus;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -16,19 +16,19 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /**
- * How much of the registry a namespace may have: decided where registrations are, so that no two take the last place.
- *
- * <p>Planted bugs: an id too many taken, a used one refused; characters counted for bytes; metadata counted twice when
- * it is replaced, still when its node has gone, and held against who brings less.
+ * Tests a namespace's quotas on live nodes, distinct node ids and metadata size. The registration command itself checks
+ * these quotas, so concurrent registrations cannot exceed them.
  */
 class NodeQuotaTest {
-    private static final Settings TWO_NODES = TestSettings.INITIAL
+    private static final Settings TWO_NODES = TestSettings.DEFAULTS
             .with(Setting.QUOTA_NODES, 2)
             .with(Setting.QUOTA_NODE_IDS, 3)
             .with(Setting.QUOTA_METADATA, 100L);
-    private static final String VALUE = "€".repeat(13) + "!"; // of three bytes each; with key and address it is 50
+    // This value is 40 bytes in UTF-8. Together with its metadata key and the node's host, it uses 50 bytes of the
+    // metadata quota.
+    private static final String VALUE = "€".repeat(13) + "!";
 
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     private RegisterNode.Registration register(int node, long incarnation) {
         return register(node, incarnation, Map.of());
@@ -41,11 +41,12 @@ class NodeQuotaTest {
     private RegisterNode.Registration register(
             int node, long incarnation, Map<String, String> metadata, Settings quotas) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), metadata);
-        return alpha.decide(new RegisterNode(NodeId.of(node), details, incarnation, 0, quotas, DecidedNamespace.NOW));
+        return alpha.decide(
+                new RegisterNode(NodeId.of(node), details, incarnation, 0, quotas, SynchronousNamespace.NOW));
     }
 
     @Test
-    void aNodeTooMany_isRefused_andChangesNothing() {
+    void aNodeBeyondTheQuota_isRefused_andChangesNothing() {
         register(1, 11);
         register(2, 22);
         NamespaceState before = alpha.state();
@@ -54,12 +55,12 @@ class NodeQuotaTest {
                     assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MANY_NODES);
                     assertThat(RefusalStatus.of(refused).getTrailers()).isNotNull();
                 })
-                .hasMessageContaining("nodes: 2 of this namespace are live (expected: fewer than 2)");
+                .hasMessageContaining("this namespace has reached its quota of live nodes (live: 2, quota: 2)");
         assertThat(alpha.state()).isEqualTo(before);
     }
 
     @Test
-    void whoIsThere_mayAlwaysRegisterAgain() {
+    void aLiveNode_mayAlwaysRegisterAgain() {
         register(1, 11);
         register(2, 22);
         assertThat(register(1, 11).isNew()).isFalse();
@@ -67,7 +68,7 @@ class NodeQuotaTest {
     }
 
     @Test
-    void aNodeThatFailedOrLeft_makesRoom() {
+    void aNodeThatFailedOrLeft_freesQuota() {
         register(1, 11);
         register(2, 22);
         alpha.expire(1);
@@ -77,7 +78,7 @@ class NodeQuotaTest {
         assertThat(register(1, 12).isNew()).isTrue();
     }
 
-    private void assertFull(Refusal reason, String message, ThrowingCallable register) {
+    private void assertQuotaExceeded(Refusal reason, String message, ThrowingCallable register) {
         NamespaceState before = alpha.state();
         assertThatThrownBy(register)
                 .isInstanceOfSatisfying(RefusedException.class, refused -> {
@@ -88,49 +89,53 @@ class NodeQuotaTest {
         assertThat(alpha.state()).isEqualTo(before);
     }
 
-    /** How sessions ended is kept for good, so that none of them comes back (T2): that must not grow without end. */
+    /**
+     * Verifies the quota on distinct node ids. This quota is needed to bound memory use: for every node id, the
+     * registry permanently remembers the last session that ended, so that the session cannot be revived (T2).
+     */
     @Test
-    void aNodeIdTooMany_isRefused_thoughThereIsRoom_andOneThatWasThereBeforeIsNot() {
+    void aNewNodeIdBeyondTheQuota_isRefused_butAPreviouslyUsedIdIsAccepted() {
         for (int node = 1; node <= 3; node++) {
             register(node, node);
             alpha.remove(node, node);
         }
-        assertFull(Refusal.TOO_MANY_NODE_IDS, "has used 3 ids before", () -> register(4, 4));
+        assertQuotaExceeded(Refusal.TOO_MANY_NODE_IDS, "has already used 3 distinct node ids", () -> register(4, 4));
         assertThat(register(3, 33).isNew()).isTrue();
     }
 
     @Test
-    void metadata_isCountedInBytes_ofTheWholeNamespace() {
+    void metadata_isCountedInBytes_acrossTheNamespace() {
         register(1, 11, Map.of("k1", VALUE));
-        assertFull(
+        assertQuotaExceeded(
                 Refusal.TOO_MUCH_METADATA,
-                "metadata: 101 bytes of this namespace, capabilities and addresses included (expected: at most 100)",
+                "metadata: the namespace's metadata, capabilities and addresses would total 101 bytes,"
+                        + " which exceeds quota-metadata (100 bytes)",
                 () -> register(2, 22, Map.of("k22", VALUE)));
         register(2, 22, Map.of("k2", VALUE));
         assertThat(alpha.state().detailBytes()).isEqualTo(100);
     }
 
     @Test
-    void whoBringsNoMoreMetadataThanBefore_isTaken_thoughTheQuotaWasLoweredMeanwhile() {
+    void metadataThatDoesNotGrow_isAccepted_evenAfterTheQuotaWasLowered() {
         register(1, 11, Map.of("k1", VALUE + VALUE), Registrations.UNBOUNDED);
         register(2, 22, Map.of("k2", VALUE + VALUE), Registrations.UNBOUNDED);
         assertThat(alpha.state().detailBytes()).isEqualTo(180);
         assertThat(register(1, 11, Map.of("k3", VALUE + VALUE)).isNew())
-                .as("as much")
+                .as("metadata of the same size")
                 .isFalse();
         assertThat(register(1, 11, Map.of("k1", VALUE)).isNew()).isFalse();
         assertThat(alpha.state().detailBytes()).isEqualTo(140);
     }
 
     @Test
-    void whoSaysMoreAboutItself_isCountedOnce() {
+    void updatedMetadata_isCountedOnce() {
         register(1, 11, Map.of("k1", VALUE));
         register(1, 11, Map.of("k1", VALUE + VALUE));
         assertThat(alpha.state().detailBytes()).isEqualTo(90);
     }
 
     @Test
-    void metadata_makesRoom_onceItsNodeIsOffTheRecord() {
+    void removingANode_freesItsMetadataQuota() {
         register(1, 11, Map.of("k1", VALUE + VALUE));
         alpha.remove(1, 11);
         assertThat(alpha.state().detailBytes()).isZero();

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The words on the wire. */
+/** Tests the status strings used in the protocol. */
 class NodeStatusTest {
     @Test
-    void eachStatus_hasItsWord() {
-        assertThat(NodeStatus.words()).containsExactly("active", "suspected", "failed");
+    void eachStatus_hasItsWireName() {
+        assertThat(NodeStatus.wireNames()).containsExactly("active", "suspected", "failed");
         for (NodeStatus status : NodeStatus.values()) {
-            assertThat(NodeStatus.ofWord(status.word())).contains(status);
+            assertThat(NodeStatus.fromWireName(status.wireName())).contains(status);
         }
-        assertThat(NodeStatus.ofWord("gone")).isEmpty();
+        assertThat(NodeStatus.fromWireName("gone")).isEmpty();
     }
 }

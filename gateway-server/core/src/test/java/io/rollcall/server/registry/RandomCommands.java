@@ -5,7 +5,7 @@ import io.rollcall.server.registry.ModelCommand.Register;
 import io.rollcall.server.registry.ModelCommand.Remove;
 import io.rollcall.server.registry.ModelCommand.Report;
 import io.rollcall.server.registry.ModelCommand.Reset;
-import io.rollcall.server.registry.ModelCommand.Settle;
+import io.rollcall.server.registry.ModelCommand.Sweep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,22 +13,24 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Chooses commands that matter in the state at hand: the live incarnation and those that ended, the current term and
- * its neighbours. The nodes share their incarnations' numbers, so that one is never taken for another's.
+ * Generates random registry commands. To reach interesting cases, the commands mostly use a node's current or past
+ * incarnations (session ids), and Raft terms close to the current one. Incarnation numbers are deliberately reused
+ * across nodes, so the tests fail if the registry confuses the sessions of different nodes.
  */
 final class RandomCommands {
     private final Random random;
     private final int nodes;
     private final RegistryModel model;
-    private final Map<RegistryModel.Session, Incarnation> names;
+    private final Map<RegistryModel.Session, Incarnation> incarnations;
     private final Map<Integer, Long> lastFresh = new HashMap<>();
 
-    /** @param names what the server calls the model's sessions */
-    RandomCommands(Random random, int nodes, RegistryModel model, Map<RegistryModel.Session, Incarnation> names) {
+    /** @param incarnations maps each session of the reference model to its incarnation in the real registry */
+    RandomCommands(
+            Random random, int nodes, RegistryModel model, Map<RegistryModel.Session, Incarnation> incarnations) {
         this.random = random;
         this.nodes = nodes;
         this.model = model;
-        this.names = names;
+        this.incarnations = incarnations;
     }
 
     ModelCommand next() {
@@ -48,14 +50,17 @@ final class RandomCommands {
             long epoch = random.nextBoolean() ? 0 : model.epoch - random.nextInt(2);
             return new Reset(random.nextBoolean(), Math.max(0, epoch));
         }
-        return new Settle(verdicts(), names);
+        return new Sweep(verdicts(), incarnations);
     }
 
     private int node() {
         return 1 + random.nextInt(nodes);
     }
 
-    /** Fresh with {@code percentFresh}; else the node's live one, an ended one or none. */
+    /**
+     * Returns a new incarnation with a probability of {@code percentFresh} percent. Otherwise returns the node's
+     * current incarnation, the incarnation of one of its ended sessions, or 0 for none.
+     */
     private long incarnation(int node, int percentFresh) {
         if (random.nextInt(100) < percentFresh) {
             return lastFresh.merge(node, 1L, Long::sum);
@@ -82,17 +87,17 @@ final class RandomCommands {
         };
     }
 
-    private List<Settle.Verdict> verdicts() {
-        List<Settle.Verdict> verdicts = new ArrayList<>();
+    private List<Sweep.Verdict> verdicts() {
+        List<Sweep.Verdict> verdicts = new ArrayList<>();
         LeaseVerdict.Kind[] kinds = LeaseVerdict.Kind.values();
-        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        for (int remaining = 1 + random.nextInt(3); remaining > 0; remaining--) {
             int node = node();
             RegistryModel.Entry entry = model.entries.get(node);
             List<RegistryModel.Session> ended = model.endedOf(node);
             boolean isPresent = entry != null && (ended.isEmpty() || random.nextInt(5) > 0);
             if (isPresent || !ended.isEmpty()) {
                 RegistryModel.Session session = isPresent ? entry.session : ended.get(random.nextInt(ended.size()));
-                verdicts.add(new Settle.Verdict(session, kinds[random.nextInt(kinds.length)]));
+                verdicts.add(new Sweep.Verdict(session, kinds[random.nextInt(kinds.length)]));
             }
         }
         return verdicts;

@@ -3,79 +3,82 @@ package io.rollcall.server.registry;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.namespace.NodeId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Registers nodes in a running registry, for tests of other packages. */
+/** Test helpers that create registry commands and submit them to a running registry. */
 public final class Registrations {
-    /** As much as there can be. */
-    public static final Settings UNBOUNDED = TestSettings.INITIAL
+    /** Settings in which the quotas on nodes, node ids and metadata are effectively unlimited. */
+    public static final Settings UNBOUNDED = TestSettings.DEFAULTS
             .with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
             .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)
             .with(Setting.QUOTA_METADATA, Long.MAX_VALUE);
 
     private Registrations() {}
 
-    /** Registers and waits. Returns whether the node was told to found the cluster. */
+    /** Registers a node and waits for the reply. Returns whether the node was chosen to bootstrap the cluster. */
     public static boolean register(NamespaceRegistry namespace, int node, long incarnation) {
         return register(namespace, node, incarnation, Map.of());
     }
 
-    /** Registers with metadata, and waits. */
+    /** Registers a node with metadata and waits for the reply. */
     public static boolean register(
             NamespaceRegistry namespace, int node, long incarnation, Map<String, String> metadata) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), metadata);
         return namespace
                 .submit(new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH))
                 .join()
-                .isFounder();
+                .isBootstrapNode();
     }
 
-    /** What registers a node. */
+    /** Returns a command that registers a node. */
     public static Command<?> command(int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         return new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH);
     }
 
-    /** By what a node reports itself as leader of a term. */
+    /** Returns a command in which a node reports itself as leader for a term. */
     public static Command<?> report(int node, long incarnation, long term) {
         return new ReportLeader(NodeId.of(node), incarnation, NodeId.of(node), term, Instant.EPOCH);
     }
 
-    /** By what a node takes itself out. */
+    /** Returns a command in which a node removes itself. */
     public static Command<?> removal(int node, long incarnation) {
         return new RemoveNode(NodeId.of(node), incarnation, false, Instant.EPOCH);
     }
 
-    /** Somebody registers a node; waits. */
+    /** Registers a node on behalf of the given caller and waits for the reply. */
     public static boolean register(NamespaceRegistry namespace, CallIdentity identity, int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         return namespace
                 .submit(identity, new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH))
                 .join()
-                .isFounder();
+                .isBootstrapNode();
     }
 
-    /** As {@link #register(NamespaceRegistry, CallIdentity, int, long)}, of a node that is above its own rate. */
-    public static boolean registerAboveRate(
+    /**
+     * Like {@link #register(NamespaceRegistry, CallIdentity, int, long)}, but submits the command as if the node had
+     * exceeded its write rate limit.
+     */
+    public static boolean registerRateLimited(
             NamespaceRegistry namespace, CallIdentity identity, int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         return namespace
                 .submit(
                         identity,
-                        new AboveRate<>(
+                        new RateLimitedCommand<>(
                                 new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH),
-                                Refusal.RATE_EXCEEDED.because("above its rate"),
-                                RegisterNode.Registration::isSameAgain))
+                                Refusal.RATE_EXCEEDED.because("write rate exceeded"),
+                                RegisterNode.Registration::isIncarnationOnly))
                 .join()
-                .isFounder();
+                .isBootstrapNode();
     }
 
-    /** Takes a node out, as an operator would, and waits. Returns whether it was there. */
+    /** Removes a node as an operator and waits for the reply. Returns whether the node existed. */
     public static boolean remove(NamespaceRegistry namespace, int node) {
         return namespace
                 .submit(new RemoveNode(NodeId.of(node), 0, true, Instant.EPOCH))
@@ -83,7 +86,10 @@ public final class Registrations {
                 .found();
     }
 
-    /** A node reports itself as leader of a term, and waits. Returns whether that was accepted. */
+    /**
+     * Submits a report in which a node names itself as leader for a term, and waits for the reply. Returns whether the
+     * report was accepted.
+     */
     public static boolean report(NamespaceRegistry namespace, int node, long incarnation, long term) {
         return namespace
                 .submit(new ReportLeader(NodeId.of(node), incarnation, NodeId.of(node), term, Instant.EPOCH))

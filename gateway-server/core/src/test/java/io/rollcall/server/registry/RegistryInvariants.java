@@ -12,71 +12,85 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The promises as a witness sees them who looks on from the first command: it knows what was told and what was shown,
- * and none of the rules that decide. Each failure names its promise.
+ * Checks the registry's guarantees by observing every command, reply and state of a test run. The checks share no logic
+ * with the commands under test. Each failure message names the guarantee that was violated.
  */
 final class RegistryInvariants {
-    private final Map<Long, Session> toldToFound = new HashMap<>();
-    private final Map<Term, NodeId> shownLeader = new HashMap<>();
+    private final Map<Long, Session> grantsByEpoch = new HashMap<>();
+    private final Map<Term, NodeId> leadersByTerm = new HashMap<>();
     private final Set<Session> ended = new HashSet<>();
-    private boolean hasTermedReport;
+    private boolean hasReportWithTerm;
 
-    /** A term of one epoch: a reset begins both anew. */
+    /** A Raft term together with its epoch. Terms start over when a reset of the bootstrap state begins a new epoch. */
     private record Term(long epoch, long number) {}
 
-    /** After each step: what was asked, what was answered, what changed. */
+    /** Checks all invariants after one step, given the command, its reply and the resulting changes. */
     void check(ModelCommand command, String reply, NamespaceState before, NamespaceState after, List<Change> changes) {
-        history(before, after, changes);
-        counts(after);
-        sessions(command, reply, before, after);
-        bootstrap(command, reply, before, after);
-        leader(command, reply, before, after);
+        checkHistory(before, after, changes);
+        checkCounts(after);
+        checkSessions(command, reply, before, after);
+        checkBootstrap(command, reply, before, after);
+        checkLeader(command, reply, before, after);
     }
 
-    private static void history(NamespaceState before, NamespaceState after, List<Change> changes) {
+    private static void checkHistory(NamespaceState before, NamespaceState after, List<Change> changes) {
         NamespaceState replayed = before;
         for (Change change : changes) {
-            require(change.revision() == replayed.revision() + 1, "every change takes one revision", change);
+            require(
+                    change.revision() == replayed.revision() + 1,
+                    "every change increments the revision by one",
+                    change);
             replayed = change.applyTo(replayed);
-            require(replayed.revision() == change.revision(), "the state is at its last change's revision", change);
+            require(
+                    replayed.revision() == change.revision(),
+                    "the state's revision equals that of its last change",
+                    change);
         }
-        require(replayed.equals(after), "the changes give the state", changes);
+        require(replayed.equals(after), "replaying the changes yields the state", changes);
         for (Node node : after.nodes().values()) {
-            boolean isTouched = !node.equals(before.nodes().get(node.id()));
-            require(isTouched == node.revision() > before.revision(), "a node knows its last revision", node);
+            boolean isChanged = !node.equals(before.nodes().get(node.id()));
+            require(
+                    isChanged == node.revision() > before.revision(),
+                    "a node has the revision of its last change",
+                    node);
         }
     }
 
-    private static void counts(NamespaceState state) {
+    private static void checkCounts(NamespaceState state) {
         for (NodeStatus status : NodeStatus.values()) {
             long counted = state.nodes().values().stream()
                     .filter(node -> node.status() == status)
                     .count();
-            int said =
+            int reported =
                     switch (status) {
                         case ACTIVE -> state.liveCount() - state.suspected();
                         case SUSPECTED -> state.suspected();
                         case FAILED -> state.failed();
                     };
-            require(counted == said, "the counts match the nodes", status + ": " + said + ", really " + counted);
+            require(
+                    counted == reported,
+                    "the status counts match the node list",
+                    status + ": " + reported + ", but counted " + counted);
         }
     }
 
-    /** T2: what has ended is never live nor acknowledged again. */
-    private void sessions(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
+    /**
+     * Checks guarantee T2: a session that has ended never becomes live again, and its requests are never acknowledged.
+     */
+    private void checkSessions(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
         if (command instanceof ModelCommand.Register register && reply.contains("ed, ")) {
-            notEnded(register.node(), register.incarnation());
+            checkNotEnded(register.node(), register.incarnation());
         } else if (command instanceof ModelCommand.Report report && reply.equals("accepted")) {
-            notEnded(report.reporter(), report.incarnation());
+            checkNotEnded(report.reporter(), report.incarnation());
         } else if (command instanceof ModelCommand.Remove remove && reply.equals("removed") && !remove.byOperator()) {
-            notEnded(remove.node(), remove.incarnation());
+            checkNotEnded(remove.node(), remove.incarnation());
         }
         Set<Session> live = live(after);
         live(before).stream().filter(session -> !live.contains(session)).forEach(ended::add);
-        require(live.stream().noneMatch(ended::contains), "T2: what ended stays ended", live);
+        require(live.stream().noneMatch(ended::contains), "T2: an ended session never becomes live again", live);
     }
 
-    private void notEnded(int node, long incarnation) {
+    private void checkNotEnded(int node, long incarnation) {
         boolean hasEnded =
                 incarnation != 0 && ended.contains(new Session(NodeId.of(node), new Incarnation(incarnation, false)));
         require(!hasEnded, "T2: an ended incarnation is never acknowledged", node + "/" + incarnation);
@@ -86,67 +100,92 @@ final class RegistryInvariants {
         return state.liveNodes().map(Node::session).collect(Collectors.toSet());
     }
 
-    private void bootstrap(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
-        Bootstrap was = before.bootstrap();
-        Bootstrap is = after.bootstrap();
-        if (command instanceof ModelCommand.Register register && reply.endsWith(", found")) {
-            Session told = after.node(NodeId.of(register.node())).orElseThrow().session();
-            Session first = toldToFound.putIfAbsent(is.epoch(), told);
-            require(first == null || first.equals(told), "B1: one founder an epoch", first + " and " + told);
-            require(first != null || !was.confirmed(), "B4: once confirmed, nobody", told);
-            require(register.memberOfEpoch() == 0, "a member of a cluster is never told to found", told);
+    private void checkBootstrap(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
+        Bootstrap previous = before.bootstrap();
+        Bootstrap current = after.bootstrap();
+        if (command instanceof ModelCommand.Register register && reply.endsWith(", bootstrap")) {
+            Session grantee =
+                    after.node(NodeId.of(register.node())).orElseThrow().session();
+            Session first = grantsByEpoch.putIfAbsent(current.epoch(), grantee);
+            require(
+                    first == null || first.equals(grantee),
+                    "B1: each epoch has at most one bootstrap node",
+                    first + " and " + grantee);
+            require(first != null || !previous.confirmed(), "B4: no grant is issued after confirmation", grantee);
+            require(register.memberOfEpoch() == 0, "a member of an existing cluster never gets a grant", grantee);
         }
         if (command instanceof ModelCommand.Reset && reply.equals("reset")) {
-            require(is.epoch() == was.epoch() + 1 && is.isOpen(), "B4: a reset opens the next epoch", is);
-            require(after.leader().term() == 0 && after.leader().leader() == null, "a reset ends all terms", after);
-            hasTermedReport = false;
+            require(
+                    current.epoch() == previous.epoch() + 1 && current.isOpen(),
+                    "B4: a reset opens the next epoch",
+                    current);
+            require(
+                    after.leader().term() == 0 && after.leader().leader() == null,
+                    "a reset clears the term and the leader",
+                    after);
+            hasReportWithTerm = false;
             return;
         }
-        require(is.confirmed() || !was.confirmed(), "B3: confirmed for good", is);
-        require(!was.confirmed() || is.equals(was), "B4: what is confirmed stays as it is", is);
-        boolean isPassed =
-                was.founder() != null && is.founder() != null && !is.founder().equals(was.founder());
-        if (isPassed) {
-            boolean isToItself = is.founder().node().equals(was.founder().node());
-            require(isToItself || before.live(was.founder()).isEmpty(), "B3: only a lost holder's grant passes", is);
-            require(is.epoch() == was.epoch() + 1, "B3: a grant passes on with epoch + 1", is);
+        require(current.confirmed() || !previous.confirmed(), "B3: confirmation is permanent", current);
+        require(!previous.confirmed() || current.equals(previous), "B4: a confirmed bootstrap never changes", current);
+        boolean isTransferred = previous.bootstrapNode() != null
+                && current.bootstrapNode() != null
+                && !current.bootstrapNode().equals(previous.bootstrapNode());
+        if (isTransferred) {
+            boolean isSameNode = current.bootstrapNode()
+                    .node()
+                    .equals(previous.bootstrapNode().node());
+            require(
+                    isSameNode || before.live(previous.bootstrapNode()).isEmpty(),
+                    "B3: a grant moves to another node only after its holder's session has ended",
+                    current);
+            require(current.epoch() == previous.epoch() + 1, "B3: moving a grant increments the epoch", current);
         } else {
-            boolean isToldByMember = command instanceof ModelCommand.Register register
-                    && is.epoch() == register.memberOfEpoch()
-                    && is.epoch() > was.epoch()
-                    && is.confirmed();
-            require(is.epoch() == was.epoch() || isToldByMember, "B3: epoch + 1 exactly when a grant passes", is);
+            boolean isAdoptedFromMember = command instanceof ModelCommand.Register register
+                    && current.epoch() == register.memberOfEpoch()
+                    && current.epoch() > previous.epoch()
+                    && current.confirmed();
+            require(
+                    current.epoch() == previous.epoch() || isAdoptedFromMember,
+                    "B3: the epoch changes only when a grant moves or a member reports a higher epoch",
+                    current);
         }
         boolean isConfirming = reply.equals("accepted") || reply.startsWith("registered");
-        require(is.confirmed() == was.confirmed() || isConfirming, "B3: what confirms a grant", command);
+        require(
+                current.confirmed() == previous.confirmed() || isConfirming,
+                "B3: only an accepted report or a new registration confirms a grant",
+                command);
     }
 
-    private void leader(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
+    private void checkLeader(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
         long term = after.leader().term();
         long epoch = after.bootstrap().epoch();
         boolean isSameEpoch = epoch == before.bootstrap().epoch();
-        require(!isSameEpoch || term >= before.leader().term(), "L1: terms never go back", term);
+        require(!isSameEpoch || term >= before.leader().term(), "L1: terms never decrease", term);
         after.leader().current().ifPresent(leader -> {
             require(after.live(leader).isPresent(), "L3: the leader's lease has not expired", leader);
-            NodeId first = term == 0 ? leader.node() : shownLeader.getOrDefault(new Term(epoch, term), leader.node());
-            require(first.equals(leader.node()), "L2: one leader a term", first + " and " + leader);
-            shownLeader.put(new Term(epoch, term), leader.node());
+            NodeId first = term == 0 ? leader.node() : leadersByTerm.getOrDefault(new Term(epoch, term), leader.node());
+            require(first.equals(leader.node()), "L2: each term has at most one leader", first + " and " + leader);
+            leadersByTerm.put(new Term(epoch, term), leader.node());
         });
         require(
                 Objects.equals(
                         after.leaderNode().map(Node::session), after.leader().current()),
-                "L3: the leader shown is the one on record",
+                "L3: the reported leader matches the leader register",
                 after.leader());
         if (command instanceof ModelCommand.Report report && reply.equals("accepted")) {
-            require(report.term() > 0 || !hasTermedReport, "L4: no report without a term after one with", report);
+            require(
+                    report.term() > 0 || !hasReportWithTerm,
+                    "L4: a report without a term is refused once a term has been reported",
+                    report);
             require(report.term() >= before.leader().term(), "L1: no older term is accepted", report);
-            hasTermedReport |= report.term() > 0;
+            hasReportWithTerm |= report.term() > 0;
         }
     }
 
-    private static void require(boolean holds, String promise, Object found) {
-        if (!holds) {
-            throw new AssertionError(promise + "; found: " + found);
+    private static void require(boolean condition, String guarantee, Object found) {
+        if (!condition) {
+            throw new AssertionError(guarantee + "; found: " + found);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.store.InMemoryStore;
@@ -20,14 +20,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Registrations, leader reports, removals and reads of many threads at once, through the real writer: there is an order
- * in which {@link RegistryModel} answers the same (B1, L2, and what was told is there to be read). By stress, as the
- * writer's thread is its own.
- *
- * <p>Shown to find: a registry that decides on the caller's thread, and a writer that replies before it publishes.
+ * Runs registrations, leader reports, removals and reads concurrently against the real registry, and checks that the
+ * results are linearizable with respect to {@link RegistryModel}. This covers B1, L2 and the visibility of acknowledged
+ * changes. The test uses Lincheck's stress mode instead of model checking, because the registry commits changes on its
+ * own writer thread.
  */
 @Tag("lincheck")
-@Tag("long") // Stress mode retransforms every loaded class twice, which takes 20 s with any number of scenarios.
+@Tag("long") // Takes at least 20 s, because Lincheck retransforms every loaded class twice.
 @Param(name = "node", gen = IntGen.class, conf = "1:2")
 @Param(name = "incarnation", gen = IntGen.class, conf = "0:3")
 @Param(name = "term", gen = IntGen.class, conf = "0:2")
@@ -43,7 +42,7 @@ public class RegistryLincheckTest {
             new NamespaceRegistry(ALPHA, NamespaceState.empty(Instant.EPOCH), writer::wake);
 
     public RegistryLincheckTest() {
-        alpha.decideBy(Tenure.FOREVER);
+        alpha.setOwnership(Ownership.PERMANENT);
     }
 
     @BeforeAll
@@ -60,10 +59,10 @@ public class RegistryLincheckTest {
     public String register(@Param(name = "node") int node, @Param(name = "incarnation") int incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         try {
-            RegisterNode.Registration registration = ask(
+            RegisterNode.Registration registration = execute(
                     new RegisterNode(NodeId.of(node), details, incarnation, 0, Registrations.UNBOUNDED, Instant.EPOCH));
             return (registration.isNew() ? "registered" : "updated")
-                    + (registration.isFounder() ? ", found" : ", join");
+                    + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
         } catch (CompletionException e) {
             return ((RefusedException) e.getCause()).refusal().name();
         }
@@ -71,7 +70,7 @@ public class RegistryLincheckTest {
 
     @Operation
     public String remove(@Param(name = "node") int node, @Param(name = "incarnation") int incarnation) {
-        return ask(new RemoveNode(NodeId.of(node), incarnation, false, Instant.EPOCH))
+        return execute(new RemoveNode(NodeId.of(node), incarnation, false, Instant.EPOCH))
                         .found()
                 ? "removed"
                 : "not_found";
@@ -83,7 +82,7 @@ public class RegistryLincheckTest {
             @Param(name = "incarnation") int incarnation,
             @Param(name = "node") int leader,
             @Param(name = "term") int term) {
-        return ask(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.EPOCH))
+        return execute(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.EPOCH))
                         .accepted()
                 ? "accepted"
                 : "failed";
@@ -94,14 +93,14 @@ public class RegistryLincheckTest {
         return RegistryView.of(alpha.state());
     }
 
-    private <R> R ask(Command<R> command) {
+    private <R> R execute(Command<R> command) {
         return alpha.submit(command).join();
     }
 
     @Test
-    void b1_l2_whateverIsAskedAtOnce_isAnsweredAsInSomeOrder() {
+    void b1_l2_concurrentOperations_areLinearizable() {
         new StressOptions()
-                .sequentialSpecification(OneByOne.class)
+                .sequentialSpecification(SequentialRegistry.class)
                 .threads(3)
                 .actorsPerThread(3)
                 .actorsBefore(1)
@@ -111,8 +110,8 @@ public class RegistryLincheckTest {
                 .check(RegistryLincheckTest.class);
     }
 
-    /** The same for one thread. */
-    public static class OneByOne {
+    /** The single-threaded reference implementation with which Lincheck compares the concurrent results. */
+    public static class SequentialRegistry {
         private final RegistryModel model = new RegistryModel();
 
         public String register(int node, int incarnation) {

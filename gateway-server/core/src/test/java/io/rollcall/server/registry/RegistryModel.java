@@ -9,19 +9,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the promises B1 to B6, L1 to L4 and T2 say of one namespace, told a second time: mutable, in plain maps, and
- * without a class of the server's. {@link RegistryModelTest} holds the two against each other.
+ * An independent reference implementation of the guarantees B1 to B6, L1 to L4 and T2 for one namespace. The model is
+ * mutable, and uses plain maps and none of the server's classes. {@link RegistryModelTest} compares the model with the
+ * server.
  *
- * <p>Replies and {@link #view} are words, the same that {@link RegistryView} finds for the server's.
+ * <p>Replies and the {@link #view} are strings. {@link RegistryView} renders the server's state in the same format.
  */
 final class RegistryModel {
-    /** How many ended sessions of a node a registry must remember. */
-    static final int REMEMBERED = 16;
+    /** The number of ended sessions that a registry must retain per node. */
+    static final int RETAINED_SESSIONS = 16;
 
     long epoch = 1;
 
     @Nullable
-    Session founder;
+    Session bootstrapNode;
 
     boolean isConfirmed;
     long term;
@@ -35,10 +36,13 @@ final class RegistryModel {
 
     final Map<Integer, Entry> entries = new TreeMap<>();
 
-    /** The ended sessions by node, the newest last. */
+    /** The ended sessions of each node, oldest first. */
     final Map<Integer, List<Session>> ended = new HashMap<>();
 
-    /** A registration session; 0: the client chose no incarnation. Two with 0 are told apart by identity. */
+    /**
+     * A node's session. An incarnation (session id) of 0 means that the client sent none. A node can have several
+     * sessions with incarnation 0 over time, so sessions are compared by object identity.
+     */
     static final class Session {
         final int node;
         final long incarnation;
@@ -54,7 +58,7 @@ final class RegistryModel {
         }
     }
 
-    /** A node on view. */
+    /** A node's entry in the node list. */
     static final class Entry {
         final Session session;
         final long epoch;
@@ -75,7 +79,7 @@ final class RegistryModel {
             return !status.equals("failed");
         }
 
-        void becomes(String newStatus, long now) {
+        void setStatus(String newStatus, long now) {
             if (!status.equals(newStatus)) {
                 status = newStatus;
                 statusSince = now;
@@ -96,44 +100,44 @@ final class RegistryModel {
     }
 
     String register(int node, int port, long incarnation, long memberOfEpoch, long now) {
-        Entry present = live(node);
-        if (present != null && present.session.incarnation == incarnation) {
-            present.port = port;
-            present.becomes("active", now);
-            return "updated" + (memberOfEpoch == 0 && present.session == founder ? ", found" : ", join");
+        Entry existing = live(node);
+        if (existing != null && existing.session.incarnation == incarnation) {
+            existing.port = port;
+            existing.setStatus("active", now);
+            return "updated" + (memberOfEpoch == 0 && existing.session == bootstrapNode ? ", bootstrap" : ", join");
         }
         if (incarnation != 0 && endedOf(node).stream().anyMatch(session -> session.incarnation == incarnation)) {
             return "SESSION_ENDED";
         }
         Session session = new Session(node, incarnation);
-        boolean isHolderLost = founder != null && !isLive(founder);
-        if (present != null) {
-            end(present.session);
+        boolean isHolderLost = bootstrapNode != null && !isLive(bootstrapNode);
+        if (existing != null) {
+            end(existing.session);
         }
-        boolean mayFound = !isConfirmed && (founder == null || founder.node == node || isHolderLost);
-        boolean founds = memberOfEpoch == 0 && mayFound;
-        if (founds) {
-            epoch += founder == null ? 0 : 1;
-            founder = session;
+        boolean mayBootstrap = !isConfirmed && (bootstrapNode == null || bootstrapNode.node == node || isHolderLost);
+        boolean bootstraps = memberOfEpoch == 0 && mayBootstrap;
+        if (bootstraps) {
+            epoch += bootstrapNode == null ? 0 : 1;
+            bootstrapNode = session;
             leader = session;
-        } else if (!isConfirmed && founder != null && founder.node != node) {
+        } else if (!isConfirmed && bootstrapNode != null && bootstrapNode.node != node) {
             isConfirmed = true;
         } else if (!isConfirmed && memberOfEpoch >= epoch) {
             isConfirmed = true;
-            founder = null;
+            bootstrapNode = null;
             epoch = memberOfEpoch;
         }
         entries.put(node, new Entry(session, epoch, port, now));
-        return "registered" + (founds ? ", found" : ", join");
+        return "registered" + (bootstraps ? ", bootstrap" : ", join");
     }
 
     String remove(int node, long incarnation, boolean byOperator) {
         Entry entry = entries.get(node);
-        boolean isMeant = entry != null
+        boolean isTarget = entry != null
                 && (byOperator
                         ? incarnation == 0 || entry.session.incarnation == incarnation
                         : entry.isLive() && entry.session.incarnation == incarnation);
-        if (!isMeant) {
+        if (!isTarget) {
             return "not_found";
         }
         entries.remove(node);
@@ -143,59 +147,59 @@ final class RegistryModel {
         return "removed";
     }
 
-    String report(int reporter, long incarnation, int node, long claimed) {
-        Entry by = live(reporter);
-        Entry named = live(node);
-        if (by == null || by.session.incarnation != incarnation || named == null) {
+    String report(int reporter, long incarnation, int node, long claimedTerm) {
+        Entry reporterEntry = live(reporter);
+        Entry leaderEntry = live(node);
+        if (reporterEntry == null || reporterEntry.session.incarnation != incarnation || leaderEntry == null) {
             return "failed";
         }
-        if (by.epoch != epoch || named.epoch != epoch) {
+        if (reporterEntry.epoch != epoch || leaderEntry.epoch != epoch) {
             return "failed";
         }
         boolean isAccepted;
-        if (claimed == 0) {
+        if (claimedTerm == 0) {
             isAccepted = term == 0;
-        } else if (claimed == term && elected != node) {
+        } else if (claimedTerm == term && elected != node) {
             isAccepted = false;
             if (conflict == null || !conflict.startsWith(node + " ")) {
                 conflict = node + " by " + reporter;
             }
-        } else if (claimed == term) {
-            isAccepted = leader == named.session || reporter == node;
+        } else if (claimedTerm == term) {
+            isAccepted = leader == leaderEntry.session || reporter == node;
         } else {
-            isAccepted = claimed > term;
+            isAccepted = claimedTerm > term;
         }
         if (!isAccepted) {
             return "failed";
         }
-        if (claimed != term) {
+        if (claimedTerm != term) {
             conflict = null;
         }
-        term = claimed;
-        elected = claimed == 0 ? 0 : node;
-        leader = named.session;
+        term = claimedTerm;
+        elected = claimedTerm == 0 ? 0 : node;
+        leader = leaderEntry.session;
         isConfirmed = true;
         return "accepted";
     }
 
     String reset(boolean force, long expectedEpoch) {
         if (expectedEpoch != 0 && expectedEpoch != epoch) {
-            return "EPOCH_PASSED";
+            return "EPOCH_MISMATCH";
         }
         if (!force && entries.values().stream().anyMatch(Entry::isLive)) {
-            return "MEMBERS_LIVE";
+            return "NODES_RUNNING";
         }
-        List<Session> older = entries.values().stream()
+        List<Session> legacySessions = entries.values().stream()
                 .filter(Entry::isLive)
                 .map(entry -> entry.session)
                 .filter(session -> session.incarnation == 0)
                 .toList();
-        for (Session session : older) {
+        for (Session session : legacySessions) {
             entries.remove(session.node);
             end(session);
         }
         epoch++;
-        founder = null;
+        bootstrapNode = null;
         isConfirmed = false;
         term = 0;
         elected = 0;
@@ -204,31 +208,34 @@ final class RegistryModel {
         return "reset";
     }
 
-    /** One verdict of a sweep. Returns whether it takes effect. */
-    boolean settle(Session session, String kind, long now) {
+    /**
+     * Applies a result of the periodic lease check to a session: suspects, recovers, expires or removes the node,
+     * depending on {@code kind}. Returns whether the node's entry changed.
+     */
+    boolean applyVerdict(Session session, String kind, long now) {
         Entry entry = entries.get(session.node);
         if (entry == null || entry.session != session) {
             return false;
         }
-        boolean fits =
+        boolean applies =
                 switch (kind) {
                     case "SUSPECT" -> entry.status.equals("active");
                     case "RECOVER" -> entry.status.equals("suspected");
                     case "EXPIRE" -> entry.isLive();
                     default -> !entry.isLive();
                 };
-        if (fits) {
+        if (applies) {
             switch (kind) {
-                case "SUSPECT" -> entry.becomes("suspected", now);
-                case "RECOVER" -> entry.becomes("active", now);
+                case "SUSPECT" -> entry.setStatus("suspected", now);
+                case "RECOVER" -> entry.setStatus("active", now);
                 case "EXPIRE" -> {
-                    entry.becomes("failed", now);
+                    entry.setStatus("failed", now);
                     end(session);
                 }
                 default -> entries.remove(session.node);
             }
         }
-        return fits;
+        return applies;
     }
 
     List<Session> endedOf(int node) {
@@ -241,10 +248,10 @@ final class RegistryModel {
     }
 
     private void end(Session session) {
-        List<Session> ofNode = endedOf(session.node);
-        ofNode.add(session);
-        if (ofNode.size() > REMEMBERED) {
-            ofNode.remove(0);
+        List<Session> sessions = endedOf(session.node);
+        sessions.add(session);
+        if (sessions.size() > RETAINED_SESSIONS) {
+            sessions.remove(0);
         }
         if (leader == session) {
             leader = null;
@@ -258,7 +265,8 @@ final class RegistryModel {
     }
 
     String view() {
-        return "epoch " + epoch + " founder " + founder + (isConfirmed ? " confirmed" : "") + "\nterm " + term
+        return "epoch " + epoch + " bootstrap node " + bootstrapNode + (isConfirmed ? " confirmed" : "") + "\nterm "
+                + term
                 + " elected " + elected + " leader " + leader + " conflict " + conflict + "\n"
                 + entries.values().stream().map(Entry::toString).collect(Collectors.joining("\n"))
                 + "\nsuspected " + count("suspected") + " failed " + count("failed");

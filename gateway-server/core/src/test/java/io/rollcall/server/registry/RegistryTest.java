@@ -3,10 +3,10 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.time.Clock;
 import java.util.List;
@@ -16,17 +16,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which namespaces are served, and what is known of them. The store has two, of which one is served from the start. */
+/**
+ * Tests how the registry starts and stops serving namespaces. The store contains the namespaces alpha and beta, and
+ * only alpha is served initially.
+ */
 class RegistryTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
     private static final NamespaceName GAMMA = new NamespaceName("gamma");
 
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> events = new CopyOnWriteArrayList<>();
     private Registry registry;
 
     private static RegistryStore.StoredNamespace stored(int nodes) {
-        DecidedNamespace namespace = new DecidedNamespace();
+        SynchronousNamespace namespace = new SynchronousNamespace();
         for (int node = 1; node <= nodes; node++) {
             namespace.register(node, node);
         }
@@ -38,7 +41,7 @@ class RegistryTest {
 
     @BeforeEach
     void open() throws Exception {
-        RegistryStore store = new ForwardingStore(new ForgetfulStore()) {
+        RegistryStore store = new ForwardingStore(new FakeRegistryStore()) {
             @Override
             public Map<NamespaceName, StoredNamespace> load() {
                 return Map.of(ALPHA, stored(1), BETA, stored(2));
@@ -47,13 +50,13 @@ class RegistryTest {
         RegistryListener listener = new RegistryListener() {
             @Override
             public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-                told.add(namespace + ": " + state.liveCount() + " live, "
+                events.add(namespace + ": " + state.liveCount() + " live, "
                         + (history.isEmpty() ? "no history" : "up to " + history.size()));
             }
 
             @Override
             public void end(NamespaceName namespace) {
-                told.add(namespace + " ends");
+                events.add(namespace + " ends");
             }
 
             @Override
@@ -68,39 +71,39 @@ class RegistryTest {
     }
 
     @Test
-    void theRegistry_isTheStores() {
-        assertThat(registry.id()).isEqualTo("forgetful");
+    void theRegistryId_comesFromTheStore() {
+        assertThat(registry.id()).isEqualTo("fake");
     }
 
     @Test
-    void whatTheStoreHas_isThereAtTheStart_andToldWithItsHistory() {
+    void storedState_isLoadedAtStartup_andDeliveredToListenersWithItsHistory() {
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);
         assertThat(registry.find(ALPHA)).containsSame(registry.of(ALPHA));
-        assertThat(told).containsExactly("alpha: 1 live, up to 3");
+        assertThat(events).containsExactly("alpha: 1 live, up to 3");
     }
 
     @Test
-    void aNamespaceThatIsServedLater_beginsWithWhatTheStoreHas() {
+    void aNamespaceThatIsServedLater_startsFromItsStoredState() {
         assertThat(registry.find(BETA)).isEmpty();
         registry.serve(BETA);
         registry.serve(GAMMA);
         registry.serve(BETA);
         assertThat(registry.of(BETA).state().liveCount()).isEqualTo(2);
         assertThat(registry.all()).extracting(NamespaceRegistry::name).containsExactly(ALPHA, BETA, GAMMA);
-        assertThat(told.subList(1, told.size()))
+        assertThat(events.subList(1, events.size()))
                 .containsExactly("beta: 2 live, no history", "gamma: 0 live, no history");
     }
 
     @Test
-    void aNamespaceThatIsServedNoMore_ends_andIsThereAgainWhenServedAgain() {
+    void aNamespaceThatIsNoLongerServed_keepsItsStateUntilServedAgain() {
         Registrations.register(registry.of(ALPHA), 2, 22);
-        told.clear();
+        events.clear();
         registry.unserve(ALPHA);
         registry.unserve(ALPHA);
         assertThatThrownBy(() -> registry.of(ALPHA))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.NOT_PERMITTED));
         registry.serve(ALPHA);
-        assertThat(told).containsExactly("alpha ends", "alpha: 2 live, no history");
+        assertThat(events).containsExactly("alpha ends", "alpha: 2 live, no history");
     }
 }

@@ -6,13 +6,13 @@ import io.rollcall.server.namespace.Session;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A namespace's state in the words of {@link RegistryModel#view}. */
+/** Renders a namespace's state in the format of {@link RegistryModel#view}. */
 final class RegistryView {
     private RegistryView() {}
 
     static String of(NamespaceState state) {
-        return "epoch " + state.bootstrap().epoch() + " founder "
-                + name(state.bootstrap().founder())
+        return "epoch " + state.bootstrap().epoch() + " bootstrap node "
+                + name(state.bootstrap().bootstrapNode())
                 + (state.bootstrap().confirmed() ? " confirmed" : "") + "\nterm "
                 + state.leader().term() + " elected " + number(state.leader().elected()) + " leader "
                 + name(state.leader().leader()) + " conflict "
@@ -22,7 +22,7 @@ final class RegistryView {
     }
 
     private static String line(Node node) {
-        return name(node.session()) + " " + node.status().word() + "@"
+        return name(node.session()) + " " + node.status().wireName() + "@"
                 + node.statusSince().getEpochSecond() + " port "
                 + node.details().port() + " epoch " + node.epoch() + " joined@"
                 + node.joinedAt().getEpochSecond();

@@ -4,10 +4,10 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.testing.ForgetfulStore;
+import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.TestTicker;
 import java.io.IOException;
 import java.time.Clock;
@@ -23,28 +23,31 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Decide, commit, apply: what the one writer promises whoever submits. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // whoever waits for no answer hears no interrupt
+/**
+ * Tests the registry's writer thread, including concurrent commands, store failures, unexpected errors and shutdown.
+ */
+// The timeout needs a separate thread because CompletableFuture.join() ignores interrupts.
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RegistryWriterTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
 
-    private final ForgetfulStore store = new ForgetfulStore();
+    private final FakeRegistryStore store = new FakeRegistryStore();
 
     @Test
-    void b1_ofManyNodesThatRegisterAtOnce_exactlyOneFounds() throws Exception {
+    void b1_amongConcurrentRegistrations_exactlyOneBootstraps() throws Exception {
         ExecutorService nodes = Executors.newFixedThreadPool(16);
         try (Registry registry = open()) {
-            List<Future<Boolean>> told = new ArrayList<>();
+            List<Future<Boolean>> replies = new ArrayList<>();
             for (int id = 1; id <= 200; id++) {
                 int node = id;
-                told.add(nodes.submit(() -> Registrations.register(registry.of(ALPHA), node, node)));
+                replies.add(nodes.submit(() -> Registrations.register(registry.of(ALPHA), node, node)));
             }
-            int founders = 0;
-            for (Future<Boolean> answer : told) {
-                founders += answer.get() ? 1 : 0;
+            int grants = 0;
+            for (Future<Boolean> reply : replies) {
+                grants += reply.get() ? 1 : 0;
             }
-            assertThat(founders).isEqualTo(1);
+            assertThat(grants).isEqualTo(1);
             assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(200);
         } finally {
             nodes.shutdownNow();
@@ -52,41 +55,41 @@ class RegistryWriterTest {
     }
 
     @Test
-    void d2_whatCouldNotBeCommitted_isRefused_andWasNeverVisible() throws Exception {
+    void d2_aChangeThatFailsToCommit_isRefused_andNeverVisible() throws Exception {
         try (Registry registry = open()) {
-            store.fail(true);
+            store.setFailing(true);
             assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 1, 11))
                     .isInstanceOf(CompletionException.class)
                     .hasCauseInstanceOf(RefusedException.class)
                     .satisfies(failure -> assertThat(((RefusedException) failure.getCause()).refusal())
                             .isEqualTo(Refusal.STORE_UNAVAILABLE));
             assertThat(registry.of(ALPHA).state().revision()).isZero();
-            store.fail(false);
+            store.setFailing(false);
             assertThat(Registrations.register(registry.of(ALPHA), 2, 22)).isTrue();
         }
     }
 
     @Test
-    void d3_aStoreThatFails_isKnownToFail_andFoundToWorkAgainByItself() throws Exception {
+    void d3_aFailingStore_isReportedUnwritable_andRecoversAutomatically() throws Exception {
         try (Registry registry = open()) {
             assertThat(registry.storeHealth().isWritable()).isTrue();
-            store.fail(true);
+            store.setFailing(true);
             assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 1, 11))
                     .isInstanceOf(CompletionException.class);
             assertThat(registry.storeHealth().isWritable()).isFalse();
             assertThat(registry.storeHealth().failure())
-                    .hasValueSatisfying(failure -> assertThat(failure.why()).isEqualTo("no room"));
-            store.fail(false);
+                    .hasValueSatisfying(failure -> assertThat(failure.reason()).isEqualTo("disk full"));
+            store.setFailing(false);
             await().until(() -> registry.storeHealth().isWritable());
             assertThat(registry.storeHealth().failure()).isEmpty();
         }
     }
 
-    /** The one writer is everybody's: whatever a tenant drives it to, the others go on. */
+    /** All tenants share the writer thread, so an error caused by one tenant must not block other tenants' commands. */
     @Test
-    void d2_whateverACommitDiesOf_itsCallersAreTold_andTheNextIsMade() throws Exception {
+    void d2_anErrorInACommit_isReportedToItsCallers_andTheNextCommitSucceeds() throws Exception {
         try (Registry registry = open()) {
-            store.die();
+            store.throwErrorOnNextCommit();
             assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 1, 11))
                     .hasCauseInstanceOf(RefusedException.class)
                     .satisfies(failure -> assertThat(((RefusedException) failure.getCause()).refusal())
@@ -97,31 +100,32 @@ class RegistryWriterTest {
     }
 
     @Test
-    void whateverACommandDiesOf_itsCallerIsTold_andTheNextIsDecided() throws Exception {
+    void anErrorInACommand_isReportedToItsCaller_andTheNextCommandRuns() throws Exception {
         try (Registry registry = open()) {
-            assertThatThrownBy(() -> registry.of(ALPHA).submit(new Deadly()).join())
+            assertThatThrownBy(() ->
+                            registry.of(ALPHA).submit(new CrashingCommand()).join())
                     .hasCauseInstanceOf(StackOverflowError.class);
             assertThat(Registrations.register(registry.of(BETA), 1, 11)).isTrue();
         }
     }
 
     @Test
-    void whateverAListenerDiesOf_whatIsCommittedIsAnswered() throws Exception {
-        RegistryListener deadly = (namespace, after, entries) -> {
+    void anErrorInAListener_doesNotPreventTheReply() throws Exception {
+        RegistryListener crashingListener = (namespace, after, entries) -> {
             throw new StackOverflowError("in a test");
         };
         try (Registry registry =
-                Registry.open(store, List.of(ALPHA), List.of(deadly), Clock.systemUTC(), System::nanoTime)) {
+                Registry.open(store, List.of(ALPHA), List.of(crashingListener), Clock.systemUTC(), System::nanoTime)) {
             assertThat(Registrations.register(registry.of(ALPHA), 1, 11)).isTrue();
             assertThat(Registrations.register(registry.of(ALPHA), 2, 22)).isFalse();
         }
     }
 
     @Test
-    void d3_aCommitThatTakesForEver_isNoneAtAll() throws Exception {
+    void d3_aCommitThatStallsForOneSecond_makesTheStoreUnwritable() throws Exception {
         TestTicker ticker = new TestTicker();
         StoreHealth health = new StoreHealth(Clock.systemUTC(), ticker::nanos);
-        health.begins();
+        health.attemptStarted();
         assertThat(health.isWritable()).isTrue();
         ticker.advance(Duration.ofSeconds(1).minusNanos(1));
         assertThat(health.isWritable()).isTrue();
@@ -132,7 +136,7 @@ class RegistryWriterTest {
     }
 
     @Test
-    void d3_whileACommitHangs_theStoreIsKnownToFail() throws Exception {
+    void d3_whileACommitHangs_theStoreIsReportedUnwritable() throws Exception {
         TestTicker ticker = new TestTicker();
         try (Registry registry = Registry.open(store, List.of(ALPHA), List.of(), Clock.systemUTC(), ticker::nanos)) {
             store.holdNextCommit();
@@ -148,9 +152,9 @@ class RegistryWriterTest {
     }
 
     @Test
-    void theWritersThread_checksIn() throws Exception {
+    void theWriterThread_sendsHeartbeats() throws Exception {
         try (Registry registry = open()) {
-            await().untilAsserted(() -> assertThat(registry.checkIn().thread())
+            await().untilAsserted(() -> assertThat(registry.writerHeartbeat().thread())
                     .isNotNull()
                     .extracting(Thread::getName)
                     .isEqualTo("registry-writer"));
@@ -158,7 +162,7 @@ class RegistryWriterTest {
     }
 
     @Test
-    void whoIsInterruptedWhileClosing_staysInterrupted() throws Exception {
+    void close_preservesTheInterruptFlag() throws Exception {
         Registry registry = open();
         Thread.currentThread().interrupt();
         registry.close();
@@ -167,7 +171,7 @@ class RegistryWriterTest {
     }
 
     @Test
-    void namespaces_doNotSeeEachOther() throws Exception {
+    void namespaces_areIsolated() throws Exception {
         try (Registry registry = open()) {
             assertThat(Registrations.register(registry.of(ALPHA), 1, 11)).isTrue();
             assertThat(Registrations.register(registry.of(BETA), 1, 11)).isTrue();
@@ -182,21 +186,21 @@ class RegistryWriterTest {
     }
 
     @Test
-    void afterClosing_commandsAreRefused_notForgotten() throws Exception {
+    void afterClosing_commandsAreRefused_insteadOfHanging() throws Exception {
         Registry registry = open();
         registry.close();
         assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 1, 11))
                 .hasCauseInstanceOf(RefusedException.class);
     }
 
-    private record Deadly() implements Command<String> {
+    private record CrashingCommand() implements Command<String> {
         @Override
         public String name() {
-            return "Deadly";
+            return "CrashingCommand";
         }
 
         @Override
-        public Map<String, Object> asked() {
+        public Map<String, Object> parameters() {
             return Map.of();
         }
 

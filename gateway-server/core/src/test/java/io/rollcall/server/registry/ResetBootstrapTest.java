@@ -3,29 +3,31 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NodeId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An operator lets the cluster be founded anew: promises B4 and B5. */
+/**
+ * Tests resetting a namespace's bootstrap state, which lets an operator have the cluster bootstrapped again (B4, B5).
+ */
 class ResetBootstrapTest {
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     @BeforeEach
-    void aFoundedCluster() {
+    void bootstrapCluster() {
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.report(1, 11, 1, 50);
     }
 
     @Test
-    void b4_withMembersLiving_aResetNeedsForce() {
+    void b4_whileNodesAreRunning_aResetRequiresForce() {
         assertThatThrownBy(() -> alpha.reset(false, 0))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.MEMBERS_LIVE))
-                .hasMessage("force: false (expected: true, for 2 members live)");
+                        .isEqualTo(Refusal.NODES_RUNNING))
+                .hasMessage("2 nodes are still running. Stop them, or reset with force.");
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(1);
         alpha.remove(1, 11);
         alpha.expire(2);
@@ -33,28 +35,28 @@ class ResetBootstrapTest {
     }
 
     @Test
-    void b5_afterAReset_theFirstRegistrationFounds_inTheNextEpoch() {
+    void b5_afterAReset_theFirstRegistrationBootstraps_inTheNextEpoch() {
         alpha.reset(true, 1);
         RegisterNode.Registration first = alpha.register(2, 23);
-        assertThat(first.isFounder()).isTrue();
+        assertThat(first.isBootstrapNode()).isTrue();
         assertThat(first.state().bootstrap().epoch()).isEqualTo(2);
-        assertThat(alpha.register(1, 12).isFounder()).isFalse();
+        assertThat(alpha.register(1, 12).isBootstrapNode()).isFalse();
     }
 
     @Test
-    void b5_sessionsOfTheOldEpochLiveOn_butSayNothingAboutTheNewCluster() {
+    void b5_sessionsOfTheOldEpoch_stayLive_butCannotAffectTheNewCluster() {
         alpha.reset(true, 1);
-        assertThat(alpha.state().live(DecidedNamespace.session(1, 11))).isPresent();
-        assertThat(alpha.register(1, 11).isFounder()).isFalse();
+        assertThat(alpha.state().live(SynchronousNamespace.session(1, 11))).isPresent();
+        assertThat(alpha.register(1, 11).isBootstrapNode()).isFalse();
         assertThat(alpha.report(1, 11, 1, 51).accepted()).isFalse();
         assertThat(alpha.leader()).isZero();
-        assertThat(alpha.register(2, 23).isFounder()).isTrue();
+        assertThat(alpha.register(2, 23).isBootstrapNode()).isTrue();
         assertThat(alpha.report(2, 23, 1, 1).accepted()).isFalse();
         assertThat(alpha.report(1, 11, 2, 1).accepted()).isFalse();
     }
 
     @Test
-    void theNewCluster_beginsItsTermsAnew() {
+    void termsStartOver_afterAReset() {
         alpha.reset(true, 1);
         alpha.register(2, 23);
         assertThat(alpha.report(2, 23, 2, 1).accepted()).isTrue();
@@ -62,25 +64,26 @@ class ResetBootstrapTest {
     }
 
     @Test
-    void aMemberOfTheOldEpoch_doesNotPassForAFounderOfTheNew() {
+    void aMemberOfTheOldEpoch_neitherGetsNorBlocksTheNewGrant() {
         alpha.reset(true, 1);
-        assertThat(alpha.register(1, 12, 1).isFounder()).isFalse();
+        assertThat(alpha.register(1, 12, 1).isBootstrapNode()).isFalse();
         assertThat(alpha.state().bootstrap().isOpen()).isTrue();
-        assertThat(alpha.register(2, 23).isFounder()).isTrue();
+        assertThat(alpha.register(2, 23).isBootstrapNode()).isTrue();
     }
 
     @Test
-    void anOlderClientsSession_ends_forNotFoundIsTheWordItUnderstands() {
+    void aReset_endsLegacySessions_soThatTheirClientsRegisterAgain() {
         alpha.register(3, 0);
         alpha.reset(true, 0);
         assertThat(alpha.state().node(NodeId.of(3))).isEmpty();
         assertThat(alpha.state().endedSessions().of(NodeId.of(3), 0)).contains(SessionEnd.Reason.RESET);
-        assertThat(alpha.register(3, 0).isFounder()).isTrue();
+        assertThat(alpha.register(3, 0).isBootstrapNode()).isTrue();
     }
 
     @Test
     void aRepeatedCall_doesNotResetTwice() {
         alpha.reset(true, 1);
-        assertThatThrownBy(() -> alpha.reset(true, 1)).hasMessage("epoch: 1 (expected: 2, the current one)");
+        assertThatThrownBy(() -> alpha.reset(true, 1))
+                .hasMessage("epoch: 1 (expected: 2, the namespace's current epoch)");
     }
 }

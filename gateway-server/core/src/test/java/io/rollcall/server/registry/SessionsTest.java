@@ -3,8 +3,8 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Registration sessions: how they begin, end and stay ended (T2), and what counts as a change. */
+/**
+ * Tests how sessions begin and end, that an ended session never resumes (T2), and which operations create a revision.
+ */
 class SessionsTest {
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     @Test
-    void aNewIncarnation_replacesTheOld_whichCannotComeBack() {
+    void aNewIncarnation_replacesTheOld_whichCannotRegisterAgain() {
         alpha.register(1, 11);
         assertThat(alpha.register(1, 12).isNew()).isTrue();
         assertRefused(1, 11);
@@ -37,7 +39,7 @@ class SessionsTest {
     }
 
     @Test
-    void aRemovedNode_isOffTheListAtOnce_andItsIncarnationStaysEnded() {
+    void aRemovedNode_isUnlistedImmediately_andItsIncarnationStaysEnded() {
         alpha.register(1, 11);
         assertThat(alpha.remove(1, 11).found()).isTrue();
         assertThat(alpha.state().nodes().isEmpty()).isTrue();
@@ -46,7 +48,7 @@ class SessionsTest {
     }
 
     @Test
-    void anOperator_removesWhicheverSessionIsThere_theFailedOneOnViewToo() {
+    void anOperator_canRemoveAnySession_includingAFailedOne() {
         alpha.register(1, 11);
         alpha.expire(1);
         assertThat(alpha.remove(1, 11).found()).isFalse();
@@ -55,38 +57,41 @@ class SessionsTest {
     }
 
     @Test
-    void anOlderClientsRequest_doesNotSpeakForANewerClientsSession() {
+    void aRequestWithoutAnIncarnation_doesNotMatchAnExplicitSession() {
         alpha.register(1, 11);
         assertThat(alpha.remove(1, 0).found()).isFalse();
         assertThat(alpha.report(1, 0, 1, 0).accepted()).isFalse();
     }
 
     @Test
-    void anOlderClientsSession_isNumberedByTheRevisionThatBeganIt() {
+    void anImplicitSession_isNumberedByItsFirstRevision() {
         assertThat(alpha.register(1, 0).node().session().incarnation())
                 .isEqualTo(new Incarnation(alpha.history().get(0).revision(), true));
         long before = alpha.state().revision();
         assertThat(alpha.register(2, 0).node().session().incarnation()).isEqualTo(new Incarnation(before + 1, true));
     }
 
-    private boolean isSameAgain(long incarnation, String metadata) {
+    private boolean isIncarnationOnly(long incarnation, String metadata) {
         NodeDetails details = new NodeDetails("10.0.0.2", 5000, List.of("raft"), Map.of("zone", metadata));
         return alpha.decide(new RegisterNode(
-                        NodeId.of(2), details, incarnation, 0, Registrations.UNBOUNDED, DecidedNamespace.NOW))
-                .isSameAgain();
+                        NodeId.of(2), details, incarnation, 0, Registrations.UNBOUNDED, SynchronousNamespace.NOW))
+                .isIncarnationOnly();
     }
 
-    /** The record adds up what is the same again; all else has its line. */
+    /**
+     * Verifies which registrations are flagged as changing only the node's incarnation (session id). The flag matters
+     * because the audit log may summarize such registrations, whereas every other registration gets its own line.
+     */
     @Test
-    void aRegistrationIsTheSameAgain_onlyIfTheNodeWasActive_andSaysTheSameOfItself() {
+    void aRegistration_isIncarnationOnly_ifTheNodeWasActiveWithTheSameDetails() {
         alpha.register(1, 11);
         alpha.register(3, 33);
-        assertThat(isSameAgain(21, "a")).isFalse();
-        assertThat(isSameAgain(22, "a")).isTrue();
-        assertThat(isSameAgain(23, "b")).isFalse();
-        assertThat(isSameAgain(24, "b")).isTrue();
-        alpha.settle(Kind.SUSPECT, 2);
-        assertThat(isSameAgain(25, "b")).isFalse();
+        assertThat(isIncarnationOnly(21, "a")).isFalse();
+        assertThat(isIncarnationOnly(22, "a")).isTrue();
+        assertThat(isIncarnationOnly(23, "b")).isFalse();
+        assertThat(isIncarnationOnly(24, "b")).isTrue();
+        alpha.applyVerdict(Kind.SUSPECT, 2);
+        assertThat(isIncarnationOnly(25, "b")).isFalse();
     }
 
     @Test
@@ -94,16 +99,16 @@ class SessionsTest {
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.report(2, 22, 1, 7);
-        alpha.settle(Kind.SUSPECT, 1);
-        alpha.settle(Kind.RECOVER, 1);
+        alpha.applyVerdict(Kind.SUSPECT, 1);
+        alpha.applyVerdict(Kind.RECOVER, 1);
         alpha.expire(1);
-        alpha.settle(Kind.FORGET, 1);
+        alpha.applyVerdict(Kind.FORGET, 1);
         assertThat(alpha.history().stream().mapToLong(Change::revision).toArray())
                 .isEqualTo(LongStream.rangeClosed(1, alpha.state().revision()).toArray());
     }
 
     @Test
-    void aRepeatedRegistration_thatChangesNothing_takesNoRevision() {
+    void aRepeatedRegistration_thatChangesNothing_createsNoRevision() {
         alpha.register(1, 11);
         long before = alpha.state().revision();
         alpha.register(1, 11);
@@ -111,12 +116,12 @@ class SessionsTest {
     }
 
     @Test
-    void theHistoryApplied_givesTheState() {
+    void replayingTheHistory_yieldsTheState() {
         alpha.register(1, 11);
         alpha.register(2, 0);
         alpha.report(1, 11, 2, 3);
         alpha.expire(2);
-        NamespaceState replayed = NamespaceState.empty(DecidedNamespace.NOW);
+        NamespaceState replayed = NamespaceState.empty(SynchronousNamespace.NOW);
         for (Change change : alpha.history()) {
             replayed = change.applyTo(replayed);
         }
@@ -124,17 +129,20 @@ class SessionsTest {
     }
 
     @Test
-    void ofEachNode_aBoundedNumberOfEndings_isRemembered() {
+    void endedSessions_areBoundedPerNode() {
         for (long incarnation = 1; incarnation <= 100; incarnation++) {
             alpha.register(1, incarnation);
         }
-        assertThat(alpha.state().endedSessions().byNode().get(NodeId.of(1))).hasSize(EndedSessions.KEPT_PER_NODE);
+        assertThat(alpha.state().endedSessions().byNode().get(NodeId.of(1))).hasSize(EndedSessions.MAX_PER_NODE);
         assertRefused(1, 99);
     }
 
-    /** A namespace may have had very many nodes: of each fewer ended sessions are remembered then, but always the last. */
+    /**
+     * In a namespace with very many nodes, the registry remembers fewer ended sessions per node. However, the registry
+     * always remembers each node's most recent session.
+     */
     @Test
-    void ofAllNodesTogether_aBoundedNumberOfEndings_isRemembered() {
+    void endedSessions_areBoundedPerNamespace() {
         EndedSessions endedSessions = EndedSessions.none();
         int nodes = 20_000;
         for (int round = 1; round <= 20; round++) {
@@ -143,12 +151,13 @@ class SessionsTest {
                         NodeId.of(node), new SessionEnd(new Incarnation(round, false), SessionEnd.Reason.EXPIRED));
             }
         }
-        long all = endedSessions.byNode().values().stream().mapToInt(List::size).sum();
-        assertThat(all).isLessThanOrEqualTo(2L * EndedSessions.KEPT_IN_ALL);
+        long total =
+                endedSessions.byNode().values().stream().mapToInt(List::size).sum();
+        assertThat(total).isLessThanOrEqualTo(2L * EndedSessions.TOTAL_BUDGET);
         assertThat(endedSessions.of(NodeId.of(7), 20)).contains(SessionEnd.Reason.EXPIRED);
-        assertThat(EndedSessions.keptPerNode(100)).isEqualTo(EndedSessions.KEPT_PER_NODE);
-        assertThat(EndedSessions.keptPerNode(EndedSessions.KEPT_IN_ALL / 8)).isEqualTo(8);
-        assertThat(EndedSessions.keptPerNode(1_000_000)).isEqualTo(1);
+        assertThat(EndedSessions.limitPerNode(100)).isEqualTo(EndedSessions.MAX_PER_NODE);
+        assertThat(EndedSessions.limitPerNode(EndedSessions.TOTAL_BUDGET / 8)).isEqualTo(8);
+        assertThat(EndedSessions.limitPerNode(1_000_000)).isEqualTo(1);
     }
 
     private void assertRefused(int node, long incarnation) {

@@ -8,13 +8,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A store that the test shares with a gateway: the test plays the other gateways, and the network between. */
+/**
+ * A fake of a store that several gateways share. Tests use it to simulate other gateways' commits, ownership changes
+ * and network failures.
+ */
 final class SharedStore implements RegistryStore {
     final List<List<NamespaceChanges>> batches = new CopyOnWriteArrayList<>();
     volatile Limits limits = Limits.NONE;
-    /** What the next commit throws. */
-    final AtomicReference<@Nullable IOException> next = new AtomicReference<>();
-    /** Whether the commit in doubt took effect; null: not known yet. */
+    /** The exception that the next commit throws, or null if it should succeed. */
+    final AtomicReference<@Nullable IOException> nextFailure = new AtomicReference<>();
+    /**
+     * The value that {@link #resolveCommit} reports for a commit with an unknown outcome: true if the commit took
+     * effect, false if it did not, or null if the outcome is still unknown.
+     */
     volatile @Nullable Boolean outcome;
 
     volatile long branch = 7;
@@ -22,7 +28,7 @@ final class SharedStore implements RegistryStore {
 
     Follower follower() {
         if (follower == null) {
-            throw new AssertionError("nobody follows");
+            throw new AssertionError("no follower has been registered");
         }
         return follower;
     }
@@ -48,13 +54,13 @@ final class SharedStore implements RegistryStore {
     }
 
     @Override
-    public void follow(Follower told) {
-        follower = told;
+    public void follow(Follower newFollower) {
+        follower = newFollower;
     }
 
     @Override
     public void commit(List<NamespaceChanges> batch) throws IOException {
-        IOException failure = next.getAndSet(null);
+        IOException failure = nextFailure.getAndSet(null);
         if (failure != null) {
             throw failure;
         }
@@ -62,7 +68,7 @@ final class SharedStore implements RegistryStore {
     }
 
     @Override
-    public boolean settle() throws IOException {
+    public boolean resolveCommit() throws IOException {
         Boolean known = outcome;
         if (known == null) {
             throw new CommitInDoubtException("still in doubt", new IOException("in a test"));

@@ -3,15 +3,15 @@ package io.rollcall.server.registry;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.testing.TestTenure;
+import io.rollcall.server.testing.TestOwnership;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,11 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A registry whose store several gateways share: it follows, decides when it is told so, and keeps a commit whose outcome
- * nobody knows apart from those that failed.
- *
- * <p>Planted bugs: a standby decides; its readers get an older state than they have seen; a commit in doubt is retracted at
- * once, or applied twice; a batch is larger than a commit may be.
+ * Tests a registry whose store is shared by several gateways. The registry must apply other gateways' commits, and must
+ * accept changes only while its gateway is the owner. If a commit's outcome is unknown ("in doubt"), the registry must
+ * not assume that the commit failed.
  */
 class SharedStoreTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
@@ -39,34 +37,34 @@ class SharedStoreTest {
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "", "", "", "");
 
     private final SharedStore store = new SharedStore();
-    private final Told told = new Told();
+    private final RecordingListener listener = new RecordingListener();
     private final List<String> audited = new CopyOnWriteArrayList<>();
     private Registry registry;
 
-    /** What listeners are told, in words. */
-    private static final class Told implements RegistryListener {
-        private final List<String> words = new CopyOnWriteArrayList<>();
+    /** Records each listener callback as a string. */
+    private static final class RecordingListener implements RegistryListener {
+        private final List<String> events = new CopyOnWriteArrayList<>();
 
         @Override
-        public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
-            words.add("decides at " + state.revision() + " on branch "
+        public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+            events.add("promoted at " + state.revision() + " on branch "
                     + state.branches().current());
         }
 
         @Override
-        public void standsBy(NamespaceName namespace) {
-            words.add("stands by");
+        public void demoted(NamespaceName namespace) {
+            events.add("demoted");
         }
 
         @Override
         public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-            words.add(entries.size() + " to " + after.revision());
+            events.add(entries.size() + " to " + after.revision());
         }
     }
 
-    private final class Audited implements AuditSink {
+    private final class RecordingAuditSink implements AuditSink {
         @Override
-        public void intend(List<CommandOutcome> outcomes) {
+        public void recordIntent(List<CommandOutcome> outcomes) {
             audited.add("intended");
         }
 
@@ -76,7 +74,7 @@ class SharedStoreTest {
         }
 
         @Override
-        public void refused(CommandOutcome outcome) {}
+        public void recordRefusal(CommandOutcome outcome) {}
 
         @Override
         public void probe() {}
@@ -84,8 +82,13 @@ class SharedStoreTest {
 
     @BeforeEach
     void open() throws IOException {
-        registry =
-                Registry.open(store, new Audited(), List.of(ALPHA), List.of(told), Clock.systemUTC(), System::nanoTime);
+        registry = Registry.open(
+                store,
+                new RecordingAuditSink(),
+                List.of(ALPHA),
+                List.of(listener),
+                Clock.systemUTC(),
+                System::nanoTime);
     }
 
     @AfterEach
@@ -105,7 +108,7 @@ class SharedStoreTest {
     private static Refusal refusalOf(CompletableFuture<?> reply) throws InterruptedException {
         try {
             reply.get();
-            throw new AssertionError("not refused");
+            throw new AssertionError("the command succeeded, but should have been refused");
         } catch (ExecutionException e) {
             return ((RefusedException) e.getCause()).refusal();
         }
@@ -115,8 +118,11 @@ class SharedStoreTest {
         return registry.of(ALPHA).state().revision();
     }
 
-    /** Commits of another gateway: so many registrations. */
-    private List<LogEntry> byAnother(int from, int count) {
+    /**
+     * Returns the log entries that another gateway would commit when registering {@code count} nodes, starting with id
+     * {@code from}.
+     */
+    private List<LogEntry> entriesFromAnotherGateway(int from, int count) {
         NamespaceState state = registry.of(ALPHA).state().startedAs(99);
         List<LogEntry> entries = new ArrayList<>();
         for (int node = from; node < from + count; node++) {
@@ -136,36 +142,36 @@ class SharedStoreTest {
     }
 
     @Test
-    void aStandby_refusesChanges_untilItDecides_andAgainWhenAnotherDoes() throws Exception {
-        assertThat(refusalOf(register(1, 11))).isEqualTo(Refusal.STANDBY);
-        store.follower().decides(0, Tenure.FOREVER);
-        await().until(registry::decides);
+    void changes_areRefusedBeforePromotion_andAfterDemotion() throws Exception {
+        assertThat(refusalOf(register(1, 11))).isEqualTo(Refusal.NOT_OWNER);
+        store.follower().promoted(0, Ownership.PERMANENT);
+        await().until(registry::ownsAnySlot);
         assertThat(register(1, 11).get().isNew()).isTrue();
-        store.follower().standsBy(0);
-        await().until(() -> !registry.decides());
-        assertThat(refusalOf(register(1, 11))).as("a repeated one, too").isEqualTo(Refusal.STANDBY);
-        assertThat(told.words).startsWith("decides at 0 on branch 7").endsWith("stands by");
+        store.follower().demoted(0);
+        await().until(() -> !registry.ownsAnySlot());
+        assertThat(refusalOf(register(1, 11))).as("a retry is refused too").isEqualTo(Refusal.NOT_OWNER);
+        assertThat(listener.events).startsWith("promoted at 0 on branch 7").endsWith("demoted");
     }
 
     @Test
-    void w1_aStandby_followsWhatAnotherCommits_onceEach_andDecidesOnTopOfIt() throws Exception {
-        List<LogEntry> entries = byAnother(1, 3);
+    void w1_aStandby_appliesEachRemoteCommitOnce_andBuildsOnItAfterPromotion() throws Exception {
+        List<LogEntry> entries = entriesFromAnotherGateway(1, 3);
         store.follower().committed(ALPHA, 99, entries);
         store.follower().committed(ALPHA, 99, entries);
         store.branch = 8;
-        store.follower().decides(0, Tenure.FOREVER);
-        await().until(registry::decides);
+        store.follower().promoted(0, Ownership.PERMANENT);
+        await().until(registry::ownsAnySlot);
         assertThat(revision()).isEqualTo(entries.get(entries.size() - 1).revision());
-        assertThat(told.words)
-                .containsExactly(entries.size() + " to " + revision(), "decides at " + revision() + " on branch 8");
+        assertThat(listener.events)
+                .containsExactly(entries.size() + " to " + revision(), "promoted at " + revision() + " on branch 8");
         assertThat(registry.of(ALPHA).state().branch()).isEqualTo(99);
         assertThat(register(4, 11).get().isNew()).isTrue();
         assertThat(registry.of(ALPHA).state().branch()).isEqualTo(8);
     }
 
     @Test
-    void aStandbyThatCouldNotFollow_takesTheStateAsItIs() {
-        List<LogEntry> missed = byAnother(1, 3);
+    void aStandbyThatMissedChanges_adoptsTheReloadedState() {
+        List<LogEntry> missed = entriesFromAnotherGateway(1, 3);
         NamespaceState state = registry.of(ALPHA).state();
         for (LogEntry entry : missed) {
             state = entry.change().applyTo(state);
@@ -173,16 +179,16 @@ class SharedStoreTest {
         store.follower().reloaded(Map.of(ALPHA, new StoredNamespace(state, List.of())));
         await().until(() -> revision() > 0);
         assertThat(registry.of(ALPHA).state()).isEqualTo(state);
-        assertThat(told.words).containsExactly("0 to " + revision());
+        assertThat(listener.events).containsExactly("0 to " + revision());
     }
 
     @Test
-    void aStandbyThatCouldNotFollow_tellsListenersOnlyWhatTheyDoNotKnow() {
-        List<LogEntry> known = byAnother(1, 1);
+    void aStandbyThatMissedChanges_notifiesListenersOnlyOfNewEntries() {
+        List<LogEntry> known = entriesFromAnotherGateway(1, 1);
         store.follower().committed(ALPHA, 99, known);
         await().until(() -> revision() > 0);
         NamespaceState old = registry.of(ALPHA).state();
-        List<LogEntry> missed = byAnother(2, 2);
+        List<LogEntry> missed = entriesFromAnotherGateway(2, 2);
         NamespaceState state = old;
         for (LogEntry entry : missed) {
             state = entry.change().applyTo(state);
@@ -191,59 +197,63 @@ class SharedStoreTest {
         history.addAll(missed);
         store.follower().reloaded(Map.of(ALPHA, new StoredNamespace(state, history)));
         store.follower().reloaded(Map.of(ALPHA, new StoredNamespace(old, known)));
-        store.follower().standsBy(0); // comes last, so that all the others have been heard
-        await().until(() -> told.words.contains("stands by"));
-        assertThat(told.words)
+        // Store events are handled in order. Once the listener has seen the loss of ownership triggered below, both
+        // reloads have been handled.
+        store.follower().demoted(0);
+        await().until(() -> listener.events.contains("demoted"));
+        assertThat(listener.events)
                 .containsExactly(
-                        known.size() + " to " + old.revision(), missed.size() + " to " + state.revision(), "stands by");
+                        known.size() + " to " + old.revision(), missed.size() + " to " + state.revision(), "demoted");
     }
 
     @Test
-    void w1_aReader_getsNoOlderStateThanItHasSeen() throws Exception {
-        List<LogEntry> entries = byAnother(1, 2);
+    void w1_aReader_neverGetsAnOlderStateThanItHasSeen() throws Exception {
+        List<LogEntry> entries = entriesFromAnotherGateway(1, 2);
         long seen = entries.get(entries.size() - 1).revision();
-        CompletableFuture<NamespaceState> asked = registry.of(ALPHA).stateFrom(seen);
-        assertThat(asked).isNotDone();
+        CompletableFuture<NamespaceState> read = registry.of(ALPHA).stateAtLeast(seen);
+        assertThat(read).isNotDone();
         store.follower().committed(ALPHA, 99, entries);
-        assertThat(asked.get().revision()).isEqualTo(seen);
-        assertThat(refusalOf(registry.of(ALPHA).stateFrom(seen + 1)))
-                .as("after three seconds")
-                .isEqualTo(Refusal.STANDBY);
-        store.follower().decides(0, Tenure.FOREVER);
-        await().until(registry::decides);
-        assertThat(registry.of(ALPHA).stateFrom(seen + 1))
-                .as("there is none newer")
+        assertThat(read.get().revision()).isEqualTo(seen);
+        assertThat(refusalOf(registry.of(ALPHA).stateAtLeast(seen + 1)))
+                .as("a read fails if its revision is not reached within three seconds")
+                .isEqualTo(Refusal.NOT_OWNER);
+        store.follower().promoted(0, Ownership.PERMANENT);
+        await().until(registry::ownsAnySlot);
+        assertThat(registry.of(ALPHA).stateAtLeast(seen + 1))
+                .as("the owner has the latest state and does not wait")
                 .isDone();
     }
 
-    private void decide() {
-        store.follower().decides(0, Tenure.FOREVER);
-        await().until(registry::decides);
+    private void promote() {
+        store.follower().promoted(0, Ownership.PERMANENT);
+        await().until(registry::ownsAnySlot);
     }
 
-    private void doubt() {
-        store.next.set(new CommitInDoubtException("in a test", new IOException("no answer")));
+    private void makeNextCommitInDoubt() {
+        store.nextFailure.set(new CommitInDoubtException("in a test", new IOException("no response")));
     }
 
     @Test
-    void d2_aCommitInDoubt_isVisibleOnceItIsKnownToHaveHappened_andOnRecordAllTheWhile() throws Exception {
-        decide();
-        doubt();
+    void d2_anInDoubtCommit_becomesVisibleOnceItIsKnownToHaveSucceeded_andIsNeverRetracted() throws Exception {
+        promote();
+        makeNextCommitInDoubt();
         assertThat(refusalOf(register(1, 11))).isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(refusalOf(register(2, 21)))
-                .as("nothing is decided on an unknown state")
+                .as("commands are refused while a commit is in doubt")
                 .isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(revision()).isZero();
         store.outcome = true;
         await().until(() -> revision() > 0);
-        assertThat(register(1, 11).get().isNew()).as("the caller tries again").isFalse();
+        assertThat(register(1, 11).get().isNew())
+                .as("the caller's retry finds the committed session")
+                .isFalse();
         assertThat(audited).containsExactly("intended");
     }
 
     @Test
-    void d2_aCommitInDoubt_thatDidNotHappen_isRetractedThenAlone() throws Exception {
-        decide();
-        doubt();
+    void d2_anInDoubtCommit_isRetractedOnlyOnceItIsKnownToHaveFailed() throws Exception {
+        promote();
+        makeNextCommitInDoubt();
         assertThat(refusalOf(register(1, 11))).isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(audited).containsExactly("intended");
         store.outcome = false;
@@ -251,71 +261,87 @@ class SharedStoreTest {
         assertThat(register(1, 11).get().isNew()).isTrue();
     }
 
-    /** T2: a heartbeat would be acknowledged for a lease whose expiry may be committed. */
+    /**
+     * Verifies that a command submitted by the gateway itself, such as a lease expiry, stays pending while the outcome
+     * of its commit is unknown. If an expiry were reported as failed too early, the gateway could acknowledge a
+     * heartbeat for a session whose expiry was in fact committed (T2).
+     */
     @Test
-    void theGatewaysOwnCommands_waitForTheOutcome() throws Exception {
-        decide();
+    void anInternalCommand_waitsForTheOutcomeOfItsInDoubtCommit() throws Exception {
+        promote();
         register(1, 11).get();
-        doubt();
+        makeNextCommitInDoubt();
         NodeId node = NodeId.of(1);
-        CompletableFuture<?> own = registry.of(ALPHA).submit(new RemoveNode(node, 11, true, Instant.EPOCH));
+        CompletableFuture<?> internal = registry.of(ALPHA).submit(new RemoveNode(node, 11, true, Instant.EPOCH));
         await().until(() -> audited.size() == 2);
         assertThat(refusalOf(register(2, 21))).isEqualTo(Refusal.STORE_UNAVAILABLE);
-        assertThat(own).isNotDone();
+        assertThat(internal).isNotDone();
         store.outcome = true;
-        own.get();
+        internal.get();
         assertThat(registry.of(ALPHA).state().node(node)).isEmpty();
     }
 
-    /** Else the sweep would wait for it for ever. */
+    /**
+     * The periodic lease check submits commands and waits for their results. Verifies that such a command is refused
+     * once its commit is known to have failed, even if the outcome was unknown at first. Without that refusal, the
+     * lease check would wait forever.
+     */
     @Test
-    void theGatewaysOwnCommand_isRefused_onceItsCommitIsKnownNotToHaveHappened() throws Exception {
-        decide();
+    void anInternalCommand_isRefused_onceItsCommitIsKnownToHaveFailed() throws Exception {
+        promote();
         register(1, 11).get();
-        doubt();
-        CompletableFuture<?> own = registry.of(ALPHA).submit(new RemoveNode(NodeId.of(1), 11, true, Instant.EPOCH));
+        makeNextCommitInDoubt();
+        CompletableFuture<?> internal =
+                registry.of(ALPHA).submit(new RemoveNode(NodeId.of(1), 11, true, Instant.EPOCH));
         await().until(() -> audited.size() == 2);
         store.outcome = false;
-        assertThat(refusalOf(own)).isEqualTo(Refusal.STORE_UNAVAILABLE);
+        assertThat(refusalOf(internal)).isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);
     }
 
-    /** L1, T2: no commit would show that another gateway has taken over, and knows of a later term or session. */
+    /**
+     * Verifies that a command that changes nothing is refused if the gateway has lost ownership. The new owner may
+     * already have recorded a later term or session (L1, T2). Because the command needs no commit, only an explicit
+     * ownership check can detect the takeover.
+     */
     @Test
-    void whatChangesNothing_isAnsweredOnceNoOtherGatewayCanHaveChangedAnything() throws Exception {
-        TestTenure tenure = new TestTenure(Duration.ZERO);
-        store.follower().decides(0, tenure);
-        await().until(registry::decides);
+    void aCommandThatChangesNothing_isRefused_ifOwnershipCannotBeConfirmed() throws Exception {
+        TestOwnership ownership = new TestOwnership(Duration.ZERO);
+        store.follower().promoted(0, ownership);
+        await().until(registry::ownsAnySlot);
         register(1, 11).get();
-        int before = tenure.confirmCalls();
-        CompletableFuture<?> again = register(1, 11);
-        await().until(() -> tenure.confirmCalls() > before);
+        int before = ownership.confirmCalls();
+        CompletableFuture<?> retry = register(1, 11);
+        await().until(() -> ownership.confirmCalls() > before);
         CompletableFuture<?> refused =
                 registry.of(ALPHA).submit(CALLER, new ReportLeader(NodeId.of(2), 21, NodeId.of(2), 1, Instant.EPOCH));
-        await().until(() -> tenure.confirmCalls() > before + 1);
-        assertThat(again).isNotDone();
+        await().until(() -> ownership.confirmCalls() > before + 1);
+        assertThat(retry).isNotDone();
         assertThat(refused).isNotDone();
-        tenure.confirmed().completeExceptionally(NamespaceRegistry.decidedElsewhere());
-        assertThat(refusalOf(again)).isEqualTo(Refusal.STANDBY);
-        assertThat(refusalOf(refused)).isEqualTo(Refusal.STANDBY);
+        ownership.confirmed().completeExceptionally(NamespaceRegistry.notOwner());
+        assertThat(refusalOf(retry)).isEqualTo(Refusal.NOT_OWNER);
+        assertThat(refusalOf(refused)).isEqualTo(Refusal.NOT_OWNER);
     }
 
     @Test
-    void whatChangesNothing_isAnswered_whenTheStoreConfirmsThatThisGatewayDecides() throws Exception {
-        TestTenure tenure = new TestTenure(Duration.ZERO);
-        store.follower().decides(0, tenure);
-        await().until(registry::decides);
+    void aCommandThatChangesNothing_completes_onceOwnershipIsConfirmed() throws Exception {
+        TestOwnership ownership = new TestOwnership(Duration.ZERO);
+        store.follower().promoted(0, ownership);
+        await().until(registry::ownsAnySlot);
         register(1, 11).get();
-        CompletableFuture<RegisterNode.Registration> again = register(1, 11);
-        assertThat(again).isNotDone();
-        tenure.confirmed().complete(null);
-        assertThat(again.get().isNew()).isFalse();
+        CompletableFuture<RegisterNode.Registration> retry = register(1, 11);
+        assertThat(retry).isNotDone();
+        ownership.confirmed().complete(null);
+        assertThat(retry.get().isNew()).isFalse();
     }
 
-    /** T2: it is split, and only its first part is in doubt. */
+    /**
+     * A large command, such as one that expires many leases, can be split across several commits. Verifies that the
+     * command stays pending until the outcome of the first commit is known (T2).
+     */
     @Test
-    void theGatewaysOwnCommand_ofSeveralParts_waitsForTheOutcomeOfTheFirst() throws Exception {
-        decide();
+    void aSplitInternalCommand_waitsForTheOutcomeOfItsFirstPart() throws Exception {
+        promote();
         for (int node = 1; node <= 6; node++) {
             register(node, 1).get();
         }
@@ -325,22 +351,22 @@ class SharedStoreTest {
                 .liveNodes()
                 .map(node -> new LeaseVerdict(node.session(), LeaseVerdict.Kind.EXPIRE))
                 .toList();
-        doubt();
-        CompletableFuture<?> own = registry.of(ALPHA).submit(new SettleLeases(verdicts, Instant.EPOCH));
+        makeNextCommitInDoubt();
+        CompletableFuture<?> internal = registry.of(ALPHA).submit(new ApplyLeaseVerdicts(verdicts, Instant.EPOCH));
         assertThat(refusalOf(register(7, 1))).isEqualTo(Refusal.STORE_UNAVAILABLE);
-        assertThat(own).isNotDone();
+        assertThat(internal).isNotDone();
         store.outcome = true;
-        assertThat(refusalOf(own)).isEqualTo(Refusal.STORE_UNAVAILABLE);
+        assertThat(refusalOf(internal)).isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(registry.of(ALPHA).state().liveCount())
-                .as("the first part happened")
+                .as("only the first part was committed")
                 .isBetween(1, 5);
     }
 
     @Test
-    void aCommitInDoubt_thatTheStoreTellsOfFirst_isAppliedOnce() throws Exception {
-        decide();
-        List<LogEntry> entries = byAnother(1, 1);
-        doubt();
+    void anInDoubtCommit_thatTheStoreReportsBeforeItIsResolved_isAppliedOnce() throws Exception {
+        promote();
+        List<LogEntry> entries = entriesFromAnotherGateway(1, 1);
+        makeNextCommitInDoubt();
         assertThat(refusalOf(register(1, 1))).isEqualTo(Refusal.STORE_UNAVAILABLE);
         store.follower().committed(ALPHA, 7, entries);
         await().until(() -> revision() > 0);
@@ -350,13 +376,13 @@ class SharedStoreTest {
                         .until(() -> register(2, 2).get(), reply -> true)
                         .isNew())
                 .isTrue();
-        assertThat(told.words.stream().filter(word -> word.endsWith("to " + revision)))
+        assertThat(listener.events.stream().filter(event -> event.endsWith("to " + revision)))
                 .hasSize(1);
     }
 
     @Test
-    void moreThanFitsIntoACommit_isSeveral_andACallerHasItsAnswerAfterItsOwn() throws Exception {
-        decide();
+    void changesBeyondTheCommitLimit_areSplit_andEveryCallerGetsAReply() throws Exception {
+        promote();
         List<CompletableFuture<?>> replies = new ArrayList<>();
         for (int node = 1; node <= 64; node++) {
             replies.add(register(node, 1));

@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** A registry without a thread of its own: the test takes the writer's turns, one after the other. */
+/** A registry without a writer thread. A test calls {@link #turn} to execute the queued commands on the test thread. */
 public final class SteppedRegistry {
     private final Registry registry;
 
-    /** As {@link Registry#open}. */
+    /** Takes the same parameters as {@link Registry#open}, except for the wall clock. */
     public SteppedRegistry(
             RegistryStore store,
             AuditSink audit,
@@ -26,7 +26,7 @@ public final class SteppedRegistry {
         return registry;
     }
 
-    /** Executes what is waiting. */
+    /** Executes one round of queued commands. */
     public void turn() {
         try {
             registry.turn();

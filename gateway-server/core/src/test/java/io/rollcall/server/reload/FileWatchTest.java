@@ -21,76 +21,76 @@ class FileWatchTest {
     private FileWatch watch;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         file = Files.writeString(dir.resolve("ca.pem"), "one");
-        watch = FileWatch.taken(List.of(file, dir.resolve("absent")));
+        watch = FileWatch.loaded(List.of(file, dir.resolve("absent")));
     }
 
-    private void assertDueAtTheSecondLook() {
+    private void assertDueAtTheSecondCheck() {
         assertThat(watch.isDue()).isFalse();
-        assertThat(watch.isMoving()).isTrue();
+        assertThat(watch.isChanging()).isTrue();
         assertThat(watch.isDue()).isTrue();
-        watch.taken();
+        watch.loaded();
         assertThat(watch.isDue()).isFalse();
     }
 
     @Test
-    void whatStaysAsItIs_isNeverDue() {
-        for (int look = 0; look < 20; look++) {
+    void unchangedFiles_areNeverDue() {
+        for (int check = 0; check < 20; check++) {
             assertThat(watch.isDue()).isFalse();
         }
     }
 
     @Test
-    void whatIsUntaken_isDueAtOnce() {
-        assertThat(FileWatch.untaken(List.of(file)).isDue()).isTrue();
+    void filesNotYetLoaded_areDueImmediately() {
+        assertThat(FileWatch.notLoaded(List.of(file)).isDue()).isTrue();
     }
 
     @Test
-    void aFileWrittenInPlace_isDue_onceItKeepsStill() throws IOException {
+    void aFileWrittenInPlace_isDueOnceItStopsChanging() throws IOException {
         Files.writeString(file, "two");
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
     }
 
     @Test
-    void aFileRenamedOver_isDue() throws IOException {
+    void aFileReplacedByRename_isDue() throws IOException {
         Files.move(Files.writeString(dir.resolve("new"), "two"), file, StandardCopyOption.REPLACE_EXISTING);
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
     }
 
     @Test
-    void aLinkThatLeadsElsewhere_isDue() throws IOException {
+    void aRetargetedSymlink_isDue() throws IOException {
         Path first = Files.createDirectory(dir.resolve("first"));
         Path second = Files.createDirectory(dir.resolve("second"));
         Files.writeString(first.resolve("ca.pem"), "one");
         Files.writeString(second.resolve("ca.pem"), "two");
         Path data = Files.createSymbolicLink(dir.resolve("..data"), first);
-        watch = FileWatch.taken(List.of(data.resolve("ca.pem")));
+        watch = FileWatch.loaded(List.of(data.resolve("ca.pem")));
 
         Files.move(Files.createSymbolicLink(dir.resolve("..next"), second), data, StandardCopyOption.REPLACE_EXISTING);
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
     }
 
     @Test
-    void aFileThatVanishes_isDue_andSoIsOneThatAppears() throws IOException {
+    void deletedAndCreatedFiles_areDue() throws IOException {
         Files.delete(file);
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
         Files.writeString(dir.resolve("absent"), "here");
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
     }
 
     @Test
-    void aSecondChange_thatTheFilesTimeDoesNotTellOf_isDue() throws IOException {
+    void aChangeWithTheSameModificationTime_isDue() throws IOException {
         FileTime time = FileTime.from(Instant.parse("2030-01-01T00:00:00Z"));
         Files.setLastModifiedTime(Files.writeString(file, "two"), time);
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
 
         Files.setLastModifiedTime(Files.writeString(file, "too"), time);
-        assertDueAtTheSecondLook();
+        assertDueAtTheSecondCheck();
     }
 
     @Test
-    void theSameContentAgain_isNoChange() throws IOException {
+    void rewritingTheSameContent_isNotAChange() throws IOException {
         Files.writeString(file, "one");
         Files.setLastModifiedTime(file, FileTime.from(Instant.parse("2030-01-01T00:00:00Z")));
 
@@ -99,7 +99,7 @@ class FileWatchTest {
     }
 
     @Test
-    void aFileThatNeverKeepsStill_isTakenAtEverySecondLook() throws IOException {
+    void aConstantlyChangingFile_isDueAtEverySecondCheck() throws IOException {
         Files.writeString(file, "a");
         assertThat(watch.isDue()).isFalse();
         Files.writeString(file, "ab");

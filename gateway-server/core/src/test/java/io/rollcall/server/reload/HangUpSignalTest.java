@@ -6,24 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Planted bugs: a signal before {@code then} forgotten; signals not heard at all. */
 class HangUpSignalTest {
     private final HangUpSignal signal = new HangUpSignal();
-    private final List<String> acted = new ArrayList<>();
+    private final List<String> actions = new ArrayList<>();
 
     @Test
-    void signals_thatComeTooEarly_areActedOnOnce_whenSomebodyListens() {
-        signal.raised();
-        signal.raised();
-        signal.then(() -> acted.add("reload"));
-        assertThat(acted).hasSize(1);
-        signal.raised();
-        assertThat(acted).hasSize(2);
+    void earlySignals_runTheActionOnce_whenItIsSet() {
+        signal.handleSignal();
+        signal.handleSignal();
+        signal.setAction(() -> actions.add("reload"));
+        assertThat(actions).hasSize(1);
+        signal.handleSignal();
+        assertThat(actions).hasSize(2);
     }
 
     @Test
-    void withoutASignal_nothingHappens() {
-        signal.then(() -> acted.add("reload"));
-        assertThat(acted).isEmpty();
+    void withoutASignal_theActionDoesNotRun() {
+        signal.setAction(() -> actions.add("reload"));
+        assertThat(actions).isEmpty();
     }
 }

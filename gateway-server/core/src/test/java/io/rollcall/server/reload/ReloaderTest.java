@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.alarm.Alarm;
-import io.rollcall.server.alarm.Alarm.Matter;
+import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.ConfigSource;
@@ -34,8 +34,8 @@ class ReloaderTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
     private static final String YAML = """
-            certificate: cert.pem
-            key: key.pem
+            tls-certificate: cert.pem
+            tls-key: key.pem
             trust-domain: example.org
             namespaces:
               alpha: {trust-bundle: alpha.pem, jwks: alpha.json, issuer: me}
@@ -45,48 +45,48 @@ class ReloaderTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(NOW);
-    private final Alarms alarms = new Alarms(clock, whose -> {});
-    private final TestReloader.Told told = new TestReloader.Told();
-    private final ReloadReports reports = new ReloadReports(alarms, told);
-    private final List<String> asked = new ArrayList<>();
+    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final TestReloader.RecordingListener listener = new TestReloader.RecordingListener();
+    private final ReloadReports reports = new ReloadReports(alarms, listener);
+    private final List<String> calls = new ArrayList<>();
     private Path file;
-    private Part alpha;
-    private Part beta;
+    private FakeComponent alpha;
+    private FakeComponent beta;
     private TestReloader reloader;
 
-    /** Takes one file, unless told that it is bad, and writes down what it was asked. */
-    private final class Part implements Reloadable {
+    /** A fake component that watches one file, records the calls it receives, and can be made to fail. */
+    private final class FakeComponent implements Reloadable {
         private final NamespaceName name;
         private final WatchedFiles files;
-        private @Nullable RuntimeException bad;
-        private boolean isNotYet;
+        private @Nullable RuntimeException loadFailure;
+        private boolean needsRetry;
         private @Nullable RuntimeException failure;
-        private int datesChecked;
+        private int expiryChecks;
 
-        Part(NamespaceName name) {
+        FakeComponent(NamespaceName name) {
             this.name = name;
             this.files = new WatchedFiles(
-                    FileWatch.taken(List.of(dir.resolve(name + ".pem"))),
+                    FileWatch.loaded(List.of(dir.resolve(name + ".pem"))),
                     reports,
-                    Subject.of(Matter.TRUST_POLICY, name),
-                    () -> new WatchedFiles.Words("it cannot be used", "nothing happens"),
-                    this::take);
+                    Subject.of(AlarmType.TRUST_POLICY, name),
+                    () -> new WatchedFiles.AlarmText("the file cannot be used", "the previous file remains active"),
+                    this::load);
         }
 
-        private Outcome take() {
-            if (bad != null) {
-                throw bad;
+        private Outcome load() {
+            if (loadFailure != null) {
+                throw loadFailure;
             }
-            if (isNotYet) {
-                return Outcome.NOT_YET;
+            if (needsRetry) {
+                return Outcome.RETRY;
             }
-            asked.add("take " + name);
-            return Outcome.TAKEN;
+            calls.add("load " + name);
+            return Outcome.APPLIED;
         }
 
         @Override
         public void configure(GatewayConfig changed) {
-            asked.add("configure " + name + " for " + changed.get(Setting.AUDIENCE));
+            calls.add("configure " + name + " for " + changed.get(Setting.AUDIENCE));
             if (failure != null) {
                 throw failure;
             }
@@ -99,12 +99,12 @@ class ReloaderTest {
 
         @Override
         public void fetch() {
-            asked.add("fetch " + name);
+            calls.add("fetch " + name);
         }
 
         @Override
-        public void checkDates() {
-            datesChecked++;
+        public void checkExpiry() {
+            expiryChecks++;
             if (failure != null) {
                 throw failure;
             }
@@ -116,13 +116,13 @@ class ReloaderTest {
         file = dir.resolve("gateway.yaml");
         write("alpha", "first");
         write("beta", "first");
-        ConfigSource source = configured(YAML);
-        alpha = new Part(ALPHA);
-        beta = new Part(BETA);
+        ConfigSource source = writeConfig(YAML);
+        alpha = new FakeComponent(ALPHA);
+        beta = new FakeComponent(BETA);
         reloader = new TestReloader(source, reports, alpha, beta);
-        look();
-        assertThat(asked()).as("nothing has changed").isEmpty();
-        told.events.clear();
+        check();
+        assertThat(drainCalls()).as("nothing has changed").isEmpty();
+        listener.events.clear();
     }
 
     @AfterEach
@@ -130,7 +130,7 @@ class ReloaderTest {
         reloader.close();
     }
 
-    private ConfigSource configured(String yaml) throws IOException {
+    private ConfigSource writeConfig(String yaml) throws IOException {
         Files.writeString(file, yaml);
         return new ConfigSource(file, Map.of());
     }
@@ -139,162 +139,168 @@ class ReloaderTest {
         Files.writeString(dir.resolve(name + ".pem"), content);
     }
 
-    private void look() {
-        reloader.look();
+    private void check() {
+        reloader.check();
     }
 
-    private List<String> asked() {
-        List<String> all = List.copyOf(asked);
-        asked.clear();
+    private List<String> drainCalls() {
+        List<String> all = List.copyOf(calls);
+        calls.clear();
         return all;
     }
 
     @Test
-    void changedFiles_areTaken_andNoOthers() throws IOException {
+    void onlyChangedFiles_areReloaded() throws IOException {
         write("alpha", "other");
-        look();
-        assertThat(asked()).containsExactly("take alpha");
-        assertThat(told.events).containsExactly("TRUST_POLICY taken");
+        check();
+        assertThat(drainCalls()).containsExactly("load alpha");
+        assertThat(listener.events).containsExactly("TRUST_POLICY applied");
     }
 
     @Test
-    void i3_badFiles_raiseAnAlarm_whichIsOver_whenTheyAreGood() throws IOException {
-        alpha.bad = new IllegalArgumentException("alpha.pem is damaged");
+    void i3_invalidFiles_raiseAnAlarm_untilTheyLoad() throws IOException {
+        alpha.loadFailure = new IllegalArgumentException("alpha.pem is damaged");
         write("alpha", "other");
-        look();
-        assertThat(asked()).isEmpty();
-        assertThat(alarms.about(Optional.of(ALPHA))).singleElement().satisfies(alarm -> {
-            assertThat(alarm.subject()).isEqualTo(Subject.of(Matter.TRUST_POLICY, ALPHA));
+        check();
+        assertThat(drainCalls()).isEmpty();
+        assertThat(alarms.forNamespace(Optional.of(ALPHA))).singleElement().satisfies(alarm -> {
+            assertThat(alarm.subject()).isEqualTo(Subject.of(AlarmType.TRUST_POLICY, ALPHA));
             assertThat(alarm.remedy()).isEqualTo("alpha.pem is damaged");
             assertThat(alarm.since()).isEqualTo(NOW);
         });
 
         clock.advance(Duration.ofMinutes(1));
-        look();
+        check();
         assertThat(alarms.all()).singleElement().satisfies(alarm -> assertThat(alarm.since())
                 .isEqualTo(NOW));
-        assertThat(told.events).as("once").containsExactly("TRUST_POLICY refused: alpha.pem is damaged");
-
-        alpha.bad = null; // time, or another file, has put it right
-        look();
-        assertThat(told.events).hasSize(2).last().isEqualTo("TRUST_POLICY taken");
-        assertThat(asked()).containsExactly("take alpha");
-        assertThat(alarms.all()).isEmpty();
-    }
-
-    @Test
-    void filesThatAreBadAtTheStart_raiseAnAlarm_andAreTriedAtEachLook() {
-        alpha.bad = new IllegalArgumentException("alpha.pem is damaged");
-        alpha.files.takeFirst();
-        beta.files.takeFirst();
-        assertThat(asked()).containsExactly("take beta");
-        assertThat(alarms.all()).extracting(Alarm::remedy).containsExactly("alpha.pem is damaged");
-        assertThat(told.events)
-                .as("what is good at the start is no change")
+        assertThat(listener.events)
+                .as("the failure is reported only once")
                 .containsExactly("TRUST_POLICY refused: alpha.pem is damaged");
 
-        alpha.bad = null;
-        look();
-        assertThat(asked()).containsExactly("take alpha");
+        // Let the next load succeed without changing the file, to verify that a failed reload is retried.
+        alpha.loadFailure = null;
+        check();
+        assertThat(listener.events).hasSize(2).last().isEqualTo("TRUST_POLICY applied");
+        assertThat(drainCalls()).containsExactly("load alpha");
         assertThat(alarms.all()).isEmpty();
     }
 
     @Test
-    void whatRefusesTheStart_doesSo_andIsAnAlarmLater() throws IOException {
-        alpha.bad = new StartRefusedException("alpha.pem is a development CA");
-        assertThatThrownBy(alpha.files::takeFirst).isSameAs(alpha.bad);
+    void invalidFilesAtStartup_raiseAnAlarm_andAreRetriedAtEachCheck() {
+        alpha.loadFailure = new IllegalArgumentException("alpha.pem is damaged");
+        alpha.files.loadInitially();
+        beta.files.loadInitially();
+        assertThat(drainCalls()).containsExactly("load beta");
+        assertThat(alarms.all()).extracting(Alarm::remedy).containsExactly("alpha.pem is damaged");
+        assertThat(listener.events)
+                .as("a successful initial load is not reported")
+                .containsExactly("TRUST_POLICY refused: alpha.pem is damaged");
+
+        alpha.loadFailure = null;
+        check();
+        assertThat(drainCalls()).containsExactly("load alpha");
+        assertThat(alarms.all()).isEmpty();
+    }
+
+    @Test
+    void aFatalError_preventsStartup_butOnlyRaisesAnAlarmOnReload() throws IOException {
+        alpha.loadFailure = new StartRefusedException("alpha.pem is a development CA");
+        assertThatThrownBy(alpha.files::loadInitially).isSameAs(alpha.loadFailure);
         assertThat(alarms.all()).isEmpty();
 
         write("alpha", "other");
-        look();
+        check();
         assertThat(alarms.all()).extracting(Alarm::remedy).containsExactly("alpha.pem is a development CA");
     }
 
     @Test
-    void i3_aBadConfiguration_changesNothing() throws IOException {
-        configured(YAML.replace("trust-domain", "trust-domian"));
-        look();
-        assertThat(asked()).isEmpty();
+    void i3_anInvalidConfiguration_changesNothing() throws IOException {
+        writeConfig(YAML.replace("trust-domain", "trust-domian"));
+        check();
+        assertThat(drainCalls()).isEmpty();
         assertThat(alarms.all()).singleElement().satisfies(alarm -> {
-            assertThat(alarm.subject()).isEqualTo(Subject.of(Matter.CONFIGURATION));
+            assertThat(alarm.subject()).isEqualTo(Subject.of(AlarmType.CONFIGURATION));
             assertThat(alarm.remedy()).contains("did you mean 'trust-domain'?");
         });
 
         Files.delete(file);
-        look();
-        assertThat(asked()).isEmpty();
+        check();
+        assertThat(drainCalls()).isEmpty();
         assertThat(alarms.all())
                 .extracting(Alarm::remedy)
                 .singleElement()
                 .asString()
                 .contains("cannot be read");
 
-        configured(YAML);
-        look();
+        writeConfig(YAML);
+        check();
         assertThat(alarms.all()).isEmpty();
-        assertThat(asked()).as("it says what is in force already").isEmpty();
+        assertThat(drainCalls())
+                .as("the restored file matches the active configuration")
+                .isEmpty();
     }
 
     @Test
-    void aChangedConfiguration_isTaken_byEachPart_inOrder() throws IOException {
-        configured("audience: other\n" + YAML);
-        look();
-        assertThat(asked()).containsExactly("configure alpha for other", "configure beta for other");
-        look();
-        assertThat(asked()).isEmpty();
+    void aChangedConfiguration_isAppliedToEachComponentInOrder() throws IOException {
+        writeConfig("audience: other\n" + YAML);
+        check();
+        assertThat(drainCalls()).containsExactly("configure alpha for other", "configure beta for other");
+        check();
+        assertThat(drainCalls()).isEmpty();
     }
 
     @Test
-    void aPartThatCannotTakeAConfiguration_raisesAnAlarm_andAllAreAskedAgain() throws IOException {
-        beta.failure = new IllegalStateException("planted");
-        configured("audience: other\n" + YAML);
-        look();
-        assertThat(asked()).containsExactly("configure alpha for other", "configure beta for other");
-        assertThat(alarms.all()).extracting(Alarm::subject).containsExactly(Subject.of(Matter.CONFIGURATION));
+    void aComponentThatFailsToConfigure_raisesAnAlarm_andAllAreRetried() throws IOException {
+        beta.failure = new IllegalStateException("injected failure");
+        writeConfig("audience: other\n" + YAML);
+        check();
+        assertThat(drainCalls()).containsExactly("configure alpha for other", "configure beta for other");
+        assertThat(alarms.all()).extracting(Alarm::subject).containsExactly(Subject.of(AlarmType.CONFIGURATION));
 
         beta.failure = null;
-        look();
-        assertThat(asked()).containsExactly("configure alpha for other", "configure beta for other");
+        check();
+        assertThat(drainCalls()).containsExactly("configure alpha for other", "configure beta for other");
         assertThat(alarms.all()).isEmpty();
     }
 
     @Test
-    void whatIsNotYetThere_isAskedForAgain_withoutAnAlarm() throws IOException {
-        alpha.isNotYet = true;
+    void aDeferredReload_isRetriedWithoutAnAlarm() throws IOException {
+        alpha.needsRetry = true;
         write("alpha", "other");
-        look();
+        check();
         assertThat(alarms.all()).isEmpty();
-        alpha.isNotYet = false;
-        look();
-        assertThat(asked()).containsExactly("take alpha");
+        alpha.needsRetry = false;
+        check();
+        assertThat(drainCalls()).containsExactly("load alpha");
     }
 
     @Test
-    void sighup_takesAllAtOnce_changedOrNot() {
+    void sighup_reloadsAllFiles_evenIfUnchanged() {
         reloader.hangUp();
-        assertThat(asked()).containsExactly("fetch alpha", "fetch beta", "take alpha", "take beta");
-        assertThat(told.events).containsExactly("CONFIGURATION taken", "TRUST_POLICY taken", "TRUST_POLICY taken");
+        assertThat(drainCalls()).containsExactly("fetch alpha", "fetch beta", "load alpha", "load beta");
+        assertThat(listener.events)
+                .containsExactly("CONFIGURATION applied", "TRUST_POLICY applied", "TRUST_POLICY applied");
     }
 
     @Test
-    void dates_areCheckedAtEachLook_whateverBecomesOfAnotherPart() throws IOException {
-        int before = beta.datesChecked;
-        alpha.failure = new IllegalStateException("planted");
-        look();
-        assertThat(beta.datesChecked).isEqualTo(before + 2);
+    void expiry_isCheckedEveryTime_evenIfAnotherComponentFails() throws IOException {
+        int before = beta.expiryChecks;
+        alpha.failure = new IllegalStateException("injected failure");
+        check();
+        assertThat(beta.expiryChecks).isEqualTo(before + 2);
     }
 
     @Test
-    void aPartThatFailsOtherwise_doesNotKeepTheOthersFromTheirs() throws IOException {
-        alpha.bad = new IllegalStateException("planted");
+    void anUnexpectedFailure_doesNotPreventOtherComponentsFromReloading() throws IOException {
+        alpha.loadFailure = new IllegalStateException("injected failure");
         write("alpha", "other");
         write("beta", "other");
-        look();
-        assertThat(asked()).containsExactly("take beta");
+        check();
+        assertThat(drainCalls()).containsExactly("load beta");
         assertThat(alarms.all())
                 .extracting(Alarm::remedy)
                 .singleElement()
                 .asString()
-                .contains("its log has the details");
+                .contains("see the gateway log for details");
     }
 }

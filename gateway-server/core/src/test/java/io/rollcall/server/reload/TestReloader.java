@@ -6,25 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A reloader that looks when a test says so; hears itself what came of each change. */
+/** A configuration reloader that has no timer. The test triggers each check for changed files. */
 public final class TestReloader implements AutoCloseable {
     private final Reloader reloader;
 
-    /** @param source as it was when the parts were made of it */
-    public TestReloader(ConfigSource source, ReloadReports reports, Reloadable... parts) {
-        reloader = new Reloader(source.read(), reports, List.of(parts));
+    /** @param source the configuration source, whose content must not have changed since the components were created */
+    public TestReloader(ConfigSource source, ReloadReports reports, Reloadable... components) {
+        reloader = new Reloader(source.read(), reports, List.of(components));
         reloader.watch(source);
     }
 
-    /** Twice: what one look sees, the next one takes. */
-    public void look() {
-        reloader.look();
-        reloader.look();
+    /**
+     * Checks the files twice. The reloader detects a change in the first check and applies the change in the second
+     * check.
+     */
+    public void check() {
+        reloader.check();
+        reloader.check();
     }
 
-    /** SIGHUP. */
+    /** Simulates SIGHUP. */
     public void hangUp() {
-        reloader.takeAll();
+        reloader.reloadAll();
     }
 
     @Override
@@ -32,18 +35,18 @@ public final class TestReloader implements AutoCloseable {
         reloader.close();
     }
 
-    /** Writes down what came of each change. */
-    public static final class Told implements ReloadListener {
+    /** A listener that records the outcome of each reload. */
+    public static final class RecordingListener implements ReloadListener {
         public final List<String> events = new ArrayList<>();
 
         @Override
-        public void taken(Subject what, Map<String, String> hashes) {
-            events.add(what.matter() + " taken");
+        public void applied(Subject subject, Map<String, String> hashes) {
+            events.add(subject.type() + " applied");
         }
 
         @Override
-        public void refused(Subject what, String why) {
-            events.add(what.matter() + " refused: " + why);
+        public void refused(Subject subject, String reason) {
+            events.add(subject.type() + " refused: " + reason);
         }
     }
 }

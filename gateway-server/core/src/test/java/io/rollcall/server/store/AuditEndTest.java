@@ -20,7 +20,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The audit log's end, kept with the changes: what is not forced stays until it is, whatever fails in between. */
+/**
+ * Tests how the store saves the latest audit log lines with each commit. Even if failures occur, the store must keep
+ * those lines until they have been fsynced to the log file.
+ */
 class AuditEndTest {
     private static final Lines FIRST = new Lines(1, 100, "{\"seq\":2}\n");
     private static final Lines SECOND = new Lines(1, 110, "{\"seq\":3}\n");
@@ -45,13 +48,13 @@ class AuditEndTest {
 
     private void sql(String statement) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve(SqliteStore.FILE));
-                Statement it = connection.createStatement()) {
-            it.executeUpdate(statement);
+                Statement jdbc = connection.createStatement()) {
+            jdbc.executeUpdate(statement);
         }
     }
 
     @Test
-    void withoutAStore_orWithoutALog_thereIsNone() throws Exception {
+    void auditEnd_isNone_withoutAStoreOrAnAuditLog() throws Exception {
         assertThat(SqliteStore.auditEnd(dir)).isEqualTo(AuditEnd.NONE);
         try (RegistryStore store = open()) {
             assertThat(SqliteStore.auditEnd(dir)).isEqualTo(AuditEnd.NONE);
@@ -61,7 +64,7 @@ class AuditEndTest {
     }
 
     @Test
-    void whatIsNotForced_isKept_fromCommitToCommit_untilItIs() throws Exception {
+    void unsyncedLines_areKeptAcrossCommits_untilSynced() throws Exception {
         try (RegistryStore store = open()) {
             for (AuditEnd now : List.of(
                     new AuditEnd("2:a", List.of(FIRST)),
@@ -77,21 +80,23 @@ class AuditEndTest {
     }
 
     @Test
-    void anotherStart_dropsWhatIsForcedSince() throws Exception {
+    void aRestart_dropsLinesThatWereSyncedSince() throws Exception {
         try (RegistryStore store = open()) {
             commit(store, new AuditEnd("3:b", List.of(FIRST, SECOND)));
         }
         assertThat(SqliteStore.auditEnd(dir).unforced()).containsExactly(FIRST, SECOND);
         end = new AuditEnd("4:c", List.of());
         try (RegistryStore store = open()) {
-            assertThat(SqliteStore.auditEnd(dir)).as("forced by the start").isEqualTo(end);
+            assertThat(SqliteStore.auditEnd(dir))
+                    .as("the lines were fsynced at startup")
+                    .isEqualTo(end);
             commit(store, new AuditEnd("9:d", List.of(NEXT_FILE)));
         }
         assertThat(SqliteStore.auditEnd(dir)).isEqualTo(end);
     }
 
     @Test
-    void anotherStart_dropsAlsoWhatStoodBehind_inAFileThatWasCutSince() throws Exception {
+    void aRestart_dropsLinesBeyondTheEndOfATruncatedLog() throws Exception {
         try (RegistryStore store = open()) {
             commit(store, new AuditEnd("3:b", List.of(FIRST, SECOND)));
         }
@@ -103,7 +108,7 @@ class AuditEndTest {
     }
 
     @Test
-    void aCommitThatFails_keepsNothing_andTheNextOneAll() throws Exception {
+    void aFailedCommit_storesNoLines_andItsRetryStoresAll() throws Exception {
         try (RegistryStore store = open()) {
             commit(store, new AuditEnd("2:a", List.of(FIRST)));
             sql("CREATE TRIGGER fails BEFORE INSERT ON audit_lines WHEN NEW.position = 110"
@@ -119,7 +124,7 @@ class AuditEndTest {
     }
 
     @Test
-    void aBackupCopy_hasNone_andOfADamagedStoreNothingIsKnown() throws Exception {
+    void aBackup_hasNoAuditEnd_andADamagedStoreIsAnError() throws Exception {
         try (RegistryStore store = open()) {
             commit(store, new AuditEnd("2:a", List.of(FIRST)));
         }
@@ -127,7 +132,7 @@ class AuditEndTest {
         Backup.copy(dir, copies.resolve(SqliteStore.FILE));
         assertThat(SqliteStore.auditEnd(copies)).isEqualTo(AuditEnd.NONE);
         assertThat(Files.readString(copies.resolve(SqliteStore.FILE), StandardCharsets.ISO_8859_1))
-                .as("who did what is not in a copy")
+                .as("a backup contains no audit lines")
                 .doesNotContain(FIRST.text().strip());
         try (RegistryStore adopted = SqliteStore.open(copies, new SecureRandom())) {
             assertThat(adopted.load()).containsKey(alpha.name());

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * D1: a backup's copy becomes a store before it is served, whatever lies beside it. A process that is killed leaves its
- * files as they are at that instant: so a copy of an open store's files is what a kill leaves.
+ * Tests that changes acknowledged after restoring a backup survive a crash (D1). The restored database must be marked
+ * as a live store before the gateway serves requests, regardless of which other files are in the directory. The tests
+ * simulate a kill by copying the files of an open store, because a killed process leaves its files exactly as they
+ * were.
  *
- * <p>The fault this began with: the copy was adopted within the log. Who was killed before the log's first checkpoint
- * left "a backup's copy, but the log of another database", and following that advice threw acknowledged changes away.
- *
- * <p>Shown to find: that fault; any log, or any with another history or the same id, taken for the copy's; an earlier
- * build's log set aside; a look through a usual connection.
+ * <p>Some tests cover the files that earlier builds left behind. Those builds marked a backup as live only in the
+ * write-ahead log (WAL). If such a gateway was killed before its first checkpoint, it wrongly reported on restart that
+ * the WAL belonged to another database. An operator who followed the advice in that error lost acknowledged changes.
  */
 class BackupAdoptionTest {
     private static final String WAL = SqliteStore.FILE + "-wal";
@@ -52,7 +52,7 @@ class BackupAdoptionTest {
         return Files.createDirectories(dir.resolve(name));
     }
 
-    /** Of a store with some history. */
+    /** Returns a backup of a store that has some history. */
     private Path backup() throws IOException {
         try (RegistryStore store = open(directory("original"))) {
             store.commit(
@@ -61,9 +61,9 @@ class BackupAdoptionTest {
         return backup("original", "copy.db");
     }
 
-    private Path backup(String of, String name) throws IOException {
+    private Path backup(String source, String name) throws IOException {
         Path copy = dir.resolve(name);
-        Backup.copy(dir.resolve(of), copy);
+        Backup.copy(dir.resolve(source), copy);
         return copy;
     }
 
@@ -73,18 +73,18 @@ class BackupAdoptionTest {
         return directory;
     }
 
-    /** The files as a kill at this instant leaves them. */
-    private Path killed(Path directory, String name) throws IOException {
-        Path left = directory(name);
+    /** Copies the files as they would be if the process were killed now. */
+    private Path copyAsIfKilled(Path directory, String name) throws IOException {
+        Path crashed = directory(name);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
-                Files.copy(file, left.resolve(file.getFileName()));
+                Files.copy(file, crashed.resolve(file.getFileName()));
             }
         }
-        return left;
+        return crashed;
     }
 
-    private static Map<String, HashCode> photograph(Path directory) throws IOException {
+    private static Map<String, HashCode> hashFiles(Path directory) throws IOException {
         Map<String, HashCode> contents = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, SqliteStore.FILE + "{,-wal,-journal}")) {
             for (Path file : files) {
@@ -94,7 +94,7 @@ class BackupAdoptionTest {
         return contents;
     }
 
-    private void holds(Path directory, String id, NamespaceState state) throws IOException {
+    private void assertStoreContains(Path directory, String id, NamespaceState state) throws IOException {
         try (RegistryStore store = open(directory)) {
             assertThat(store.registryId()).isEqualTo(id);
             assertThat(store.load().get(alpha.name()).state()).isEqualTo(state);
@@ -102,29 +102,32 @@ class BackupAdoptionTest {
     }
 
     @Test
-    void d1_aRestoredStore_thatIsKilledAfterItsFirstCommit_hasIt() throws Exception {
+    void d1_aRestoredStore_keepsItsFirstCommitAfterAKill() throws Exception {
         Path directory = restored(backup(), "restored");
-        Path left;
+        Path crashed;
         String id;
         try (RegistryStore store = open(directory)) {
             id = store.registryId();
-            holds(killed(directory, "killed at once"), id, alpha.state());
+            assertStoreContains(copyAsIfKilled(directory, "killed immediately"), id, alpha.state());
             store.commit(List.of(alpha.register(3, 31).lead(3, 8).take()));
-            left = killed(directory, "killed");
+            crashed = copyAsIfKilled(directory, "killed");
         }
-        holds(left, id, alpha.state());
-        holds(left, id, alpha.state());
-        assertThat(left.resolve(SqliteStore.FILE + ".adopting")).doesNotExist();
+        assertStoreContains(crashed, id, alpha.state());
+        assertStoreContains(crashed, id, alpha.state());
+        assertThat(crashed.resolve(SqliteStore.FILE + ".adopting")).doesNotExist();
     }
 
-    /** As earlier builds left it: marked live in the log alone, and so the acknowledged changes. */
+    /**
+     * Recreates the files left by a gateway of an earlier build that was killed after restoring a backup. The database
+     * file is still marked as a backup, and the acknowledged changes exist only in the WAL.
+     */
     private Path adoptedInItsLog(Path copy, String id, NamespaceChanges changes) throws IOException, SQLException {
         Path directory = restored(copy, "adopted in its log");
         try (Connection connection = Sqlite.connect(DatabaseFile.in(directory))) {
-            Sqlite.inTransaction(connection, statement -> DatabaseFile.becomeLive(statement, id));
+            Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, id));
             try (SqliteSession session = new SqliteSession(connection)) {
                 session.commit(List.of(changes), AuditEnd.NONE);
-                return killed(directory, "left by an earlier build");
+                return copyAsIfKilled(directory, "left by an earlier build");
             }
         }
     }
@@ -132,56 +135,62 @@ class BackupAdoptionTest {
     @Test
     void d1_aCopyThatAnEarlierBuildAdoptedInItsLog_keepsItsIdAndChanges() throws Exception {
         Path copy = backup();
-        Path left =
+        Path crashed =
                 adoptedInItsLog(copy, "00000000000000aa", alpha.register(3, 31).take());
-        holds(left, "00000000000000aa", alpha.state());
-        assertThat(DatabaseFile.in(left).isCopy())
-                .as("the log is in the database")
+        assertStoreContains(crashed, "00000000000000aa", alpha.state());
+        assertThat(DatabaseFile.in(crashed).isBackup())
+                .as("the WAL was checkpointed into the database")
                 .isFalse();
-        holds(left, "00000000000000aa", alpha.state());
+        assertStoreContains(crashed, "00000000000000aa", alpha.state());
     }
 
-    /** All of the other database's pages are in its log, so that by themselves they are sound. */
+    /**
+     * Verifies that a write-ahead log (WAL) from another database is refused even though SQLite's integrity check
+     * passes. The check passes because the WAL contains every page of that other database.
+     */
     @Test
-    void d1_anotherDatabasesLog_isNotTakenForTheCopys_andStaysAsItIs() throws Exception {
+    void d1_theLogOfAnotherDatabase_isRefusedAndLeftUnchanged() throws Exception {
         Path copy = backup();
         Path original = dir.resolve("original");
         try (RegistryStore store = open(original)) {
             store.commit(List.of(alpha.register(3, 31).take()));
-            refusesTheLog(killed(original, "the copy's original"), copy);
+            assertLogIsRefused(copyAsIfKilled(original, "the copy's original"), copy);
         }
         Path other = directory("other");
         try (RegistryStore store = open(other)) {
             ScriptedNamespace another = new ScriptedNamespace("alpha");
             store.commit(List.of(another.changeAtRandom(new Random(2), 40).take()));
-            refusesTheLog(killed(other, "another registry"), copy);
+            assertLogIsRefused(copyAsIfKilled(other, "another registry"), copy);
         }
     }
 
-    /** Its whole content stands in the log, follows on the copy's, and is not the copy's all the same. */
+    /**
+     * Verifies that a backup is refused if its directory also contains the write-ahead log (WAL) of the original
+     * database. That WAL continues the backup's history, but carries the original database's registry id.
+     */
     @Test
-    void d1_theLogOfTheDatabaseThatWasCopied_isNotTakenForTheCopys() throws Exception {
+    void d1_theLogOfTheOriginalDatabase_isRefused() throws Exception {
         Path original = directory("never checkpointed");
         try (RegistryStore store = open(original)) {
             store.commit(List.of(alpha.register(1, 11).take()));
             Path copy = backup("never checkpointed", "copy.db");
             store.commit(List.of(alpha.register(2, 21).take()));
-            refusesTheLog(killed(original, "killed"), copy);
+            assertLogIsRefused(copyAsIfKilled(original, "killed"), copy);
         }
     }
 
-    private static void refusesTheLog(Path directory, Path copy) throws IOException {
+    private static void assertLogIsRefused(Path directory, Path copy) throws IOException {
         Files.delete(directory.resolve(SqliteStore.FILE));
         Files.copy(copy, directory.resolve(SqliteStore.FILE));
-        Map<String, HashCode> before = photograph(directory);
+        Map<String, HashCode> before = hashFiles(directory);
         assertThatThrownBy(() -> open(directory))
                 .hasMessageContainingAll(
-                        "is a backup's copy", WAL, "Move that log into a directory of its own", "keep");
-        assertThat(photograph(directory)).as("nothing was changed").isEqualTo(before);
+                        "is a backup", WAL, "Move that log", "to another directory", "Do not delete the log");
+        assertThat(hashFiles(directory)).as("nothing was changed").isEqualTo(before);
     }
 
     @Test
-    void aLogWithoutAWholeChange_andARollbackJournal_areSetAside_notDeleted() throws Exception {
+    void anIncompleteLogAndARollbackJournal_areSetAside_notDeleted() throws Exception {
         Path directory = restored(backup(), "restored");
         Files.write(directory.resolve(WAL), new byte[40]);
         Files.write(directory.resolve(SqliteStore.FILE + "-journal"), new byte[600]);
@@ -189,13 +198,13 @@ class BackupAdoptionTest {
         try (RegistryStore store = open(directory)) {
             id = store.registryId();
         }
-        holds(directory, id, alpha.state());
+        assertStoreContains(directory, id, alpha.state());
         assertThat(directory.resolve(WAL + ".set-aside")).hasBinaryContent(new byte[40]);
         assertThat(directory.resolve(SqliteStore.FILE + "-journal.set-aside")).hasBinaryContent(new byte[600]);
     }
 
     @Test
-    void whatAnInterruptedAdoptionLeft_isNoHindrance() throws Exception {
+    void leftoversOfAnInterruptedAdoption_areCleanedUp() throws Exception {
         Path directory = restored(backup(), "restored");
         Files.writeString(directory.resolve(SqliteStore.FILE + ".adopting"), "half a copy");
         Files.writeString(directory.resolve(SqliteStore.FILE + ".adopting-journal"), "half a journal");
@@ -207,25 +216,28 @@ class BackupAdoptionTest {
     }
 
     @Test
-    void aDamagedCopy_isRefused_asItIs() throws Exception {
+    void aDamagedBackup_isRefusedAndLeftUnchanged() throws Exception {
         Path directory = restored(backup(), "restored");
-        try (Connection connection = Sqlite.connectWithoutLog(DatabaseFile.in(directory));
+        try (Connection connection = Sqlite.connectWithoutWal(DatabaseFile.in(directory));
                 Statement statement = connection.createStatement()) {
             statement.execute("DELETE FROM step WHERE revision = 3");
         }
-        Map<String, HashCode> before = photograph(directory);
+        Map<String, HashCode> before = hashFiles(directory);
         assertThatThrownBy(() -> open(directory)).hasMessageContainingAll("is damaged", "nothing was changed", "keep");
-        assertThat(photograph(directory)).isEqualTo(before);
+        assertThat(hashFiles(directory)).isEqualTo(before);
     }
 
-    /** D3: closing a usual connection would move the pages of a foreign log into the database, and delete the log. */
+    /**
+     * Verifies that the store refuses a database that is paired with another database's WAL, and modifies neither file
+     * (D3). A writable connection would checkpoint the foreign WAL into the database and then delete the WAL.
+     */
     @Test
-    void d3_aDatabaseBesideAnotherOnesLog_isRefused_andBothStayAsTheyAre() throws Exception {
+    void d3_aDatabaseWithAForeignLog_isRefused_andBothAreLeftUnchanged() throws Exception {
         Path first = directory("first");
-        Path left;
+        Path crashed;
         try (RegistryStore store = open(first)) {
             store.commit(List.of(alpha.changeAtRandom(new Random(1), 60).take()));
-            left = killed(first, "left");
+            crashed = copyAsIfKilled(first, "left");
         }
         Path other = directory("other");
         try (RegistryStore store = open(other)) {
@@ -235,14 +247,15 @@ class BackupAdoptionTest {
         }
         try (RegistryStore store = open(other)) {
             store.commit(List.of(new ScriptedNamespace("beta").register(1, 1).take()));
-            Files.copy(other.resolve(WAL), left.resolve(WAL), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(other.resolve(WAL), crashed.resolve(WAL), StandardCopyOption.REPLACE_EXISTING);
             Files.copy(
                     first.resolve(SqliteStore.FILE),
-                    left.resolve(SqliteStore.FILE),
+                    crashed.resolve(SqliteStore.FILE),
                     StandardCopyOption.REPLACE_EXISTING);
         }
-        Map<String, HashCode> before = photograph(left);
-        assertThatThrownBy(() -> open(left)).hasMessageContainingAll("is damaged", "together with " + WAL, "keep both");
-        assertThat(photograph(left)).isEqualTo(before);
+        Map<String, HashCode> before = hashFiles(crashed);
+        assertThatThrownBy(() -> open(crashed))
+                .hasMessageContainingAll("is damaged", "together with " + WAL, "keep both");
+        assertThat(hashFiles(crashed)).isEqualTo(before);
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A copy that is one moment of the store, while the store goes on. */
+/** Tests that a backup is a consistent snapshot, even while the store is being written. */
 class BackupTest {
     @TempDir
     private Path dir;
@@ -37,15 +37,15 @@ class BackupTest {
     }
 
     @Test
-    void aRestoredCopy_isTheStoreAsItWas_underANewId() throws Exception {
+    void aRestoredBackup_hasTheSameState_andANewId() throws Exception {
         Path copy = dir.resolve("copy.db");
         try (RegistryStore store = open(dir)) {
             store.commit(List.of(alpha.register(1, 11).lead(1, 7).raiseEpoch().take()));
-            NamespaceState then = alpha.state();
+            NamespaceState stateAtBackup = alpha.state();
             Backup.copy(dir, copy);
             store.commit(List.of(alpha.register(2, 22).take()));
             try (RegistryStore restored = open(restored(copy, "restored"))) {
-                assertThat(restored.load().get(alpha.name()).state()).isEqualTo(then);
+                assertThat(restored.load().get(alpha.name()).state()).isEqualTo(stateAtBackup);
                 assertThat(restored.registryId()).isNotEqualTo(store.registryId());
             }
         }
@@ -54,7 +54,7 @@ class BackupTest {
     }
 
     @Test
-    void copiesMadeWhileTheStoreIsWritten_areEachOneMomentOfIt() throws Exception {
+    void backupsDuringConcurrentWrites_areConsistent() throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         CountDownLatch written = new CountDownLatch(1);
         try (RegistryStore store = open(dir)) {
@@ -79,7 +79,7 @@ class BackupTest {
         long last = 0;
         for (int i = 0; i < 10; i++) {
             try (RegistryStore restored = open(restored(dir.resolve("copy" + i), "restored" + i))) {
-                // Reading it checks that nothing is missing and the history leads to the state.
+                // Loading verifies that no row is missing and that the history ends at the current revision.
                 long revision = restored.load().get(alpha.name()).state().revision();
                 assertThat(revision).isGreaterThanOrEqualTo(last);
                 last = revision;
@@ -97,16 +97,16 @@ class BackupTest {
     }
 
     @Test
-    void aFileThatIsThere_isNotOverwritten() throws Exception {
+    void anExistingFile_isNotOverwritten() throws Exception {
         open(dir).close();
         Path copy = Files.writeString(dir.resolve("copy.db"), "precious");
-        assertThatThrownBy(() -> Backup.copy(dir, copy)).hasMessageContaining("is there already; name another");
+        assertThatThrownBy(() -> Backup.copy(dir, copy)).hasMessageContaining("already exists; specify another");
         assertThat(copy).hasContent("precious");
     }
 
     @Test
-    void whereThereIsNoStore_thatIsSaid() {
+    void aMissingStore_isReported() {
         assertThatThrownBy(() -> Backup.copy(dir.resolve("nowhere"), dir.resolve("copy.db")))
-                .hasMessageContaining("name the gateway's data directory");
+                .hasMessageContaining("specify the gateway's data directory");
     }
 }

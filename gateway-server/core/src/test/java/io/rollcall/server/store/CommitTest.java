@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All of a batch or nothing, and back to normal by itself. The disk's failures are a trigger's here. */
+/**
+ * Tests that a batch commits atomically and that the store recovers automatically. SQL triggers simulate disk failures.
+ */
 class CommitTest {
     @TempDir
     private Path dir;
@@ -39,8 +41,8 @@ class CommitTest {
 
     private void sql(String statement) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve(SqliteStore.FILE));
-                Statement it = connection.createStatement()) {
-            it.executeUpdate(statement);
+                Statement jdbc = connection.createStatement()) {
+            jdbc.executeUpdate(statement);
         }
     }
 
@@ -60,7 +62,7 @@ class CommitTest {
     }
 
     @Test
-    void afterAFailure_theNextBatchGoesThrough_oncePossible() throws Exception {
+    void afterAFailure_theNextCommitSucceeds_onceTheCauseIsFixed() throws Exception {
         sql("CREATE TRIGGER fails BEFORE INSERT ON step BEGIN SELECT RAISE(ABORT, 'no'); END");
         try (RegistryStore store = open()) {
             RegistryStore.NamespaceChanges batch = beta.register(1, 1).take();
@@ -73,20 +75,22 @@ class CommitTest {
     }
 
     @Test
-    void aBackupsCopy_becomesAnotherRegistry_whenFirstOpened() throws Exception {
+    void aBackup_getsANewRegistryId_whenFirstOpened() throws Exception {
         String id;
         try (RegistryStore store = open()) {
             id = store.registryId();
         }
-        sql("PRAGMA application_id = " + DatabaseFile.COPY);
-        String fresh;
+        sql("PRAGMA application_id = " + DatabaseFile.BACKUP);
+        String newId;
         try (RegistryStore copy = open()) {
-            fresh = copy.registryId();
-            assertThat(fresh).isNotEqualTo(id);
+            newId = copy.registryId();
+            assertThat(newId).isNotEqualTo(id);
             assertThat(copy.load().get(alpha.name()).state()).isEqualTo(alpha.state());
         }
         try (RegistryStore again = open()) {
-            assertThat(again.registryId()).as("only when first opened").isEqualTo(fresh);
+            assertThat(again.registryId())
+                    .as("the id changes only on the first open")
+                    .isEqualTo(newId);
         }
     }
 }

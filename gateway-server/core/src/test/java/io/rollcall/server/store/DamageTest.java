@@ -21,10 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * D3: what is damaged, foreign or too new is refused with a sentence that says what to do, and left as it is.
- *
- * <p>Planted bugs: no checksums (20 of 400 flipped bits changed a node or a leader unnoticed); no count of rows; gaps
- * in the history not looked for.
+ * Tests that the store refuses a database that is corrupt, belongs to another program, or has a newer schema (D3). The
+ * error must tell the operator what to do, and the file must be left unchanged.
  */
 class DamageTest {
     private static final int FLIPS = Boolean.getBoolean("rollcall.all") ? 400 : 150;
@@ -55,46 +53,46 @@ class DamageTest {
 
     private void sql(String statement) throws Exception {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database());
-                Statement it = connection.createStatement()) {
-            it.executeUpdate(statement);
+                Statement jdbc = connection.createStatement()) {
+            jdbc.executeUpdate(statement);
         }
     }
 
-    private void refused(String... said) {
+    private void assertRefused(String... fragments) {
         assertThatThrownBy(this::openAndLoad)
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll(said)
+                .hasMessageContainingAll(fragments)
                 .hasMessageContaining(database().toString());
     }
 
     @Test
     void d3_aTruncatedFile_isRefused() throws Exception {
         fill();
-        byte[] whole = Files.readAllBytes(database());
+        byte[] original = Files.readAllBytes(database());
         Random random = new Random(2);
         for (int i = 0; i < 20; i++) {
-            int length = 1 + random.nextInt(whole.length - 1);
-            Files.write(database(), java.util.Arrays.copyOf(whole, length));
-            refused("damaged", "restore a backup");
-            assertThat(Files.size(database())).as("left as it was").isEqualTo(length);
+            int length = 1 + random.nextInt(original.length - 1);
+            Files.write(database(), java.util.Arrays.copyOf(original, length));
+            assertRefused("damaged", "restore a backup");
+            assertThat(Files.size(database())).as("the file is unchanged").isEqualTo(length);
         }
     }
 
     @Test
     void d3_aFlippedByte_isRefused_orChangesNothing() throws Exception {
         fill();
-        byte[] whole = Files.readAllBytes(database());
+        byte[] original = Files.readAllBytes(database());
         Random random = new Random(3);
         List<String> unnoticed = new ArrayList<>();
         int refused = 0;
         for (int i = 0; i < FLIPS; i++) {
-            byte[] flipped = whole.clone();
-            int at = random.nextInt(flipped.length);
-            flipped[at] ^= (byte) (1 << random.nextInt(8));
+            byte[] flipped = original.clone();
+            int offset = random.nextInt(flipped.length);
+            flipped[offset] ^= (byte) (1 << random.nextInt(8));
             Files.write(database(), flipped);
             try {
                 if (!openAndLoad().get(alpha.name()).state().startedAs(branch).equals(alpha.state())) {
-                    unnoticed.add("byte " + at);
+                    unnoticed.add("byte " + offset);
                 }
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining(database().toString());
@@ -102,37 +100,39 @@ class DamageTest {
             }
         }
         assertThat(unnoticed).isEmpty();
-        assertThat(refused).as("most bytes are in use").isGreaterThan(FLIPS / 2);
+        assertThat(refused)
+                .as("most bit flips hit stored data and are detected")
+                .isGreaterThan(FLIPS / 2);
     }
 
     @Test
     void d3_aLostRow_isRefused() throws Exception {
         fill();
-        byte[] whole = Files.readAllBytes(database());
+        byte[] original = Files.readAllBytes(database());
         for (String table : List.of("node", "ended")) {
             sql("DELETE FROM " + table + " WHERE id = (SELECT max(id) FROM " + table + ")");
-            refused("damaged", "alpha has not as many");
-            Files.write(database(), whole);
+            assertRefused("damaged", "alpha has a", "count that does not match its stored rows");
+            Files.write(database(), original);
         }
         sql("DELETE FROM branch");
-        refused("damaged", "alpha has not as many branches");
-        Files.write(database(), whole);
+        assertRefused("damaged", "alpha has a branch count that does not match its stored rows");
+        Files.write(database(), original);
         sql("DELETE FROM step WHERE revision = 290");
-        refused("damaged", "alpha has a row out of place: step 291");
+        assertRefused("damaged", "alpha has a row out of sequence (table \"step\", key 291)");
     }
 
     @Test
-    void d3_anotherPrograms_database_isRefused() throws Exception {
+    void d3_anotherProgramsDatabase_isRefused() throws Exception {
         sql("CREATE TABLE mine (a)");
         sql("PRAGMA application_id = 7");
-        refused("another program's");
+        assertRefused("another program's");
     }
 
     @Test
-    void d3_whatIsNoDatabase_isRefused() throws Exception {
+    void d3_aFileThatIsNotADatabase_isRefused() throws Exception {
         Files.writeString(
                 database(), "not a database, but a text that is longer than the header of one: " + "x".repeat(99));
-        refused("damaged", "does not begin like a database");
+        assertRefused("damaged", "has no SQLite header");
     }
 
     @Test
@@ -140,17 +140,17 @@ class DamageTest {
         fill();
         sql("PRAGMA user_version = 99");
         assertThatThrownBy(this::openAndLoad)
-                .hasMessageContainingAll("newer gateway", "schema 99", "start that version");
+                .hasMessageContainingAll("newer gateway", "schema version 99", "start the newer gateway");
     }
 
     @Test
     void d3_aLogWithoutItsDatabase_isRefused() throws Exception {
         Files.write(dir.resolve(SqliteStore.FILE + "-wal"), new byte[40]);
-        refused("missing or empty", "registry.db-wal");
+        assertRefused("missing or empty", "registry.db-wal");
     }
 
     @Test
-    void aDatabaseThatIsReplacedWhileItIsOpen_takesNoMoreChanges() throws Exception {
+    void aDatabaseReplacedWhileOpen_refusesFurtherCommits() throws Exception {
         fill();
         try (RegistryStore store = SqliteStore.open(dir, new SecureRandom())) {
             Path copy = Files.copy(database(), dir.resolve("copy"));

@@ -9,35 +9,35 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One gateway for one directory. That another process is kept out as well is {@code system}'s to show. */
+/** Tests that only one gateway can use a data directory. The {@code system} tests cover locking across processes. */
 class DataDirectoryTest {
     @TempDir
     private Path dir;
 
     @Test
-    void aDirectoryThatIsHeld_isRefused_sayingWhoHoldsIt() throws IOException {
+    void aLockedDirectory_isRefused_andTheErrorNamesTheHolder() throws IOException {
         Path path = dir.resolve("made/here");
-        try (DataDirectory held = DataDirectory.hold(path)) {
+        try (DataDirectory held = DataDirectory.lock(path)) {
             assertThat(held.path()).isDirectory();
-            assertThatThrownBy(() -> DataDirectory.hold(path))
+            assertThatThrownBy(() -> DataDirectory.lock(path))
                     .hasMessageContainingAll(
                             path.toString(),
                             "process " + ProcessHandle.current().pid() + " since ",
-                            "give this one another --data-dir");
+                            "stop that gateway, or use a different --data-dir");
         }
-        DataDirectory.hold(path).close();
+        DataDirectory.lock(path).close();
     }
 
     @Test
     void aFile_isRefused() throws IOException {
         Path file = Files.createFile(dir.resolve("file"));
-        assertThatThrownBy(() -> DataDirectory.hold(file)).hasMessageContaining("is a file (expected: a directory");
+        assertThatThrownBy(() -> DataDirectory.lock(file)).hasMessageContaining("is a file (expected: a directory");
     }
 
     @Test
-    void whereNothingCanBeMade_isRefused() {
-        assertThatThrownBy(() -> DataDirectory.hold(Path.of("/proc/rollcall")))
+    void aDirectoryThatCannotBeCreated_isRefused() {
+        assertThatThrownBy(() -> DataDirectory.lock(Path.of("/proc/rollcall")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll("data-dir: /proc/rollcall", "give another --data-dir");
+                .hasMessageContainingAll("data-dir: /proc/rollcall", "use a different --data-dir");
     }
 }

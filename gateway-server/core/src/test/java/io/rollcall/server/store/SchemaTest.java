@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way from an older schema to today's. */
+/** Tests migrations from an earlier schema version to the current one. */
 class SchemaTest {
     private static final List<String> FIRST = List.of("CREATE TABLE pet (name TEXT)", "INSERT INTO pet VALUES ('Rex')");
     private static final List<String> SECOND =
@@ -42,7 +42,7 @@ class SchemaTest {
     }
 
     @Test
-    void anOlderDatabase_isBroughtUpToDate_withWhatItHolds() throws Exception {
+    void anOlderDatabase_isUpgraded_andKeepsItsData() throws Exception {
         try (Connection connection = connect()) {
             upgrade(connection, List.of(FIRST));
             upgrade(connection, List.of(FIRST, SECOND));
@@ -54,7 +54,7 @@ class SchemaTest {
     }
 
     @Test
-    void aStepThatFails_leavesTheDatabaseAsItWas() throws Exception {
+    void aFailedStep_isRolledBack() throws Exception {
         try (Connection connection = connect()) {
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST, SECOND, BROKEN)))
                     .isInstanceOf(SQLException.class);
@@ -68,12 +68,12 @@ class SchemaTest {
         try (Connection connection = connect()) {
             upgrade(connection, List.of(FIRST, SECOND));
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST)))
-                    .hasMessageContaining("schema 2, this one knows up to 1");
+                    .hasMessageContaining("schema version 2, but this gateway supports only up to version 1");
         }
     }
 
     @Test
-    void aStoreOfTheFirstSchema_isReadByEachLaterOne() throws Exception {
+    void aStoreOfTheFirstSchema_isReadableByLaterVersions() throws Exception {
         Schema first = new Schema(Schema.STEPS.subList(0, 1));
         List<List<String>> steps = new ArrayList<>(Schema.STEPS);
         steps.add(List.of("CREATE TABLE later (a)"));

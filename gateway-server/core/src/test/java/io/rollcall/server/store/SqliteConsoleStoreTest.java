@@ -16,10 +16,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console's records are there again after whatever ended the process, and nobody else's to read. */
+/** Tests that console records survive a clean shutdown or a crash, and that only the file's owner can read them. */
 class SqliteConsoleStoreTest {
-    private static final ConsoleStore.Listener NOBODY = (key, json) -> {
-        throw new AssertionError("one gateway alone uses the file");
+    private static final ConsoleStore.Listener FAILING_LISTENER = (key, json) -> {
+        throw new AssertionError("the listener must not be called, because only one gateway uses the file");
     };
 
     @TempDir
@@ -30,7 +30,7 @@ class SqliteConsoleStoreTest {
     }
 
     @Test
-    void records_areKeptByKindAndKey_andOnDiskAtOnce() throws Exception {
+    void records_areStoredByKindAndKey_andAreDurableImmediately() throws Exception {
         Path killed = Files.createDirectories(dir.resolve("killed"));
         try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
             store.put(Kind.ACCOUNT, "anna", "{\"role\": \"viewer\"}");
@@ -49,15 +49,16 @@ class SqliteConsoleStoreTest {
         }
         for (Path directory : new Path[] {dir, killed}) {
             try (SqliteConsoleStore store = SqliteConsoleStore.open(directory)) {
-                assertThat(store.all(Kind.ACCOUNT, NOBODY)).isEqualTo(Map.of("anna", "{\"role\": \"operator\"}"));
-                assertThat(store.all(Kind.SESSION, NOBODY)).containsOnlyKeys("anna");
-                assertThat(store.all(Kind.API_TOKEN, NOBODY)).isEmpty();
+                assertThat(store.all(Kind.ACCOUNT, FAILING_LISTENER))
+                        .isEqualTo(Map.of("anna", "{\"role\": \"operator\"}"));
+                assertThat(store.all(Kind.SESSION, FAILING_LISTENER)).containsOnlyKeys("anna");
+                assertThat(store.all(Kind.API_TOKEN, FAILING_LISTENER)).isEmpty();
             }
         }
     }
 
     @Test
-    void aDamagedFile_isRefused_andLeftAsItIs() throws Exception {
+    void aDamagedFile_isRefusedAndLeftUnchanged() throws Exception {
         try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
             store.put(Kind.ACCOUNT, "anna", "x".repeat(50_000));
         }
@@ -66,7 +67,7 @@ class SqliteConsoleStoreTest {
         assertThatThrownBy(() -> SqliteConsoleStore.open(dir))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("console.db is damaged")
-                .hasMessageContaining("a new first administrator");
+                .hasMessageContaining("a newly created administrator");
         assertThat(Files.readAllBytes(file())).isEqualTo(half);
     }
 

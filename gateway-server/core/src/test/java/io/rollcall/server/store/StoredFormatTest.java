@@ -27,8 +27,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * What lies on the disks of those who run a gateway. If a test here fails because a value was changed, the stored form
- * changes with it: keep it (a DTO, an annotation), or add a step to {@link Schema}.
+ * Pins the on-disk format of existing deployments. If a test here fails after a change to a value class, that change
+ * altered the stored format. Either preserve the format (with a DTO or an annotation) or add a migration step to
+ * {@link Schema}.
  */
 class StoredFormatTest {
     private static final Instant AT = Instant.parse("2026-11-01T12:00:00.000000001Z");
@@ -58,13 +59,13 @@ class StoredFormatTest {
             "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REPLACED\"}";
 
     @Test
-    void aNode() throws IOException {
-        bothWays(Row.NODE, NODE, NODE_TEXT);
+    void aNode_roundTrips() throws IOException {
+        assertRoundTrip(Row.NODE, NODE, NODE_TEXT);
     }
 
     @Test
-    void aNamespace() throws IOException {
-        bothWays(
+    void aNamespace_roundTrips() throws IOException {
+        assertRoundTrip(
                 Row.NAMESPACE,
                 new NamespaceBody(9, 3, 1, new Bootstrap(2, SESSION, true), LEADER, 2),
                 "{\"revision\":9,\"nodes\":3,\"ended\":1,\"bootstrap\":{\"epoch\":2,\"founder\":" + SESSION_TEXT
@@ -72,8 +73,8 @@ class StoredFormatTest {
     }
 
     @Test
-    void aNamespaceWithNobody() throws IOException {
-        bothWays(
+    void anEmptyNamespace_roundTrips() throws IOException {
+        assertRoundTrip(
                 Row.NAMESPACE,
                 new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false), LeaderRegister.empty(AT), null),
                 "{\"revision\":0,\"nodes\":0,\"ended\":0,\"bootstrap\":{\"epoch\":1,\"confirmed\":false},"
@@ -81,12 +82,12 @@ class StoredFormatTest {
     }
 
     @Test
-    void aBranch() throws IOException {
-        bothWays(Row.BRANCH, new Row.BranchBody(-5), "{\"number\":-5}");
+    void aBranch_roundTrips() throws IOException {
+        assertRoundTrip(Row.BRANCH, new Row.BranchBody(-5), "{\"number\":-5}");
     }
 
     @Test
-    void endedSessions() throws IOException {
+    void endedSessions_roundTrip() throws IOException {
         String text = Row.ENDED.write(new SessionEnd[] {ENDING});
         assertThat(text).isEqualTo("[" + ENDING_TEXT + "]");
         assertThat(Row.ENDED.read(
@@ -95,30 +96,30 @@ class StoredFormatTest {
     }
 
     @Test
-    void eachKindOfLogEntry() throws IOException {
-        entry(
+    void eachKindOfLogEntry_roundTrips() throws IOException {
+        assertEntryRoundTrip(
                 new Change.NodeChanged(NODE, Optional.of(ENDING)),
                 "{\"epoch\":2,\"node\":" + NODE_TEXT + ",\"ended\":" + ENDING_TEXT + "}");
-        entry(new Change.NodeGone(9, NodeId.of(7), Optional.empty()), "{\"epoch\":2,\"gone\":7}");
-        entry(new Change.LeaderChanged(9, LEADER), "{\"epoch\":2,\"leader\":" + LEADER_TEXT + "}");
-        entry(
+        assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.empty()), "{\"epoch\":2,\"gone\":7}");
+        assertEntryRoundTrip(new Change.LeaderChanged(9, LEADER), "{\"epoch\":2,\"leader\":" + LEADER_TEXT + "}");
+        assertEntryRoundTrip(
                 new Change.BootstrapChanged(9, new Bootstrap(2, null, false)),
                 "{\"epoch\":2,\"bootstrap\":{\"epoch\":2,\"confirmed\":false}}");
     }
 
     @Test
-    void aChecksum() {
+    void theChecksum_isStable() {
         assertThat(Row.NODE.checksum("alpha", 7, "{}")).isEqualTo(509_063_627L);
     }
 
     @Test
     void anUnknownComponent_isRefused() {
-        refused("{\"epoch\":2,\"gone\":7,\"more\":1}");
+        assertRefused("{\"epoch\":2,\"gone\":7,\"more\":1}");
     }
 
     @Test
     void aMissingComponent_isRefused() {
-        refused("{\"gone\":7}");
+        assertRefused("{\"gone\":7}");
     }
 
     @Test
@@ -126,25 +127,25 @@ class StoredFormatTest {
         String body = Row.NODE.write(NODE);
         long checksum = Row.NODE.checksum("alpha", 7, body);
         assertThatThrownBy(() -> Row.NODE.read("alpha", 8, body.getBytes(StandardCharsets.UTF_8), checksum))
-                .hasMessageContaining("node 8 of alpha");
+                .hasMessageContaining("\"node\" row 8 of namespace alpha");
         assertThatThrownBy(() -> Row.NODE.read("beta", 7, body.getBytes(StandardCharsets.UTF_8), checksum))
-                .hasMessageContaining("node 7 of beta");
+                .hasMessageContaining("\"node\" row 7 of namespace beta");
     }
 
-    private static void refused(String body) {
+    private static void assertRefused(String body) {
         long checksum = Row.LOG_ENTRY.checksum("alpha", 9, body);
         assertThatThrownBy(() -> Row.LOG_ENTRY.read("alpha", 9, body.getBytes(StandardCharsets.UTF_8), checksum))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("step 9 of alpha cannot be read");
+                .hasMessageContaining("\"step\" row 9 of namespace alpha cannot be read");
     }
 
-    private static void entry(Change change, String text) throws IOException {
+    private static void assertEntryRoundTrip(Change change, String text) throws IOException {
         LogEntry entry = new LogEntry(change, 2);
-        bothWays(Row.LOG_ENTRY, LogEntryBody.of(entry), text);
+        assertRoundTrip(Row.LOG_ENTRY, LogEntryBody.of(entry), text);
         assertThat(LogEntryBody.of(entry).at(9, NodeMap.empty())).isEqualTo(entry);
     }
 
-    private static <T> void bothWays(Row<T> row, T value, String text) throws IOException {
+    private static <T> void assertRoundTrip(Row<T> row, T value, String text) throws IOException {
         assertThat(row.write(value)).isEqualTo(text);
         assertThat(row.read("alpha", 7, text.getBytes(StandardCharsets.UTF_8), row.checksum("alpha", 7, text)))
                 .isEqualTo(value);

@@ -9,114 +9,117 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Locale;
 
-/** The ways in which one namespace's files are found bad. */
+/** The ways in which a namespace's trust bundle, CRL or JWKS file can be invalid. */
 public enum BadFile {
-    ENDED_CA("expired on 2001-01-01") {
+    EXPIRED_CA("expired on 2001-01-01") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
-            Files.writeString(bundle, endedAuthority());
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
+            Files.writeString(bundle, expiredCaPem());
         }
     },
-    EMPTY_BUNDLE("ca.pem holds no certificate") {
+    EMPTY_BUNDLE("ca.pem contains no certificate") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.writeString(bundle, "");
         }
     },
-    HALF_A_BUNDLE("trust bundle of ") {
+    TRUNCATED_BUNDLE("trust bundle of ") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
-            halve(bundle);
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
+            truncateToHalf(bundle);
         }
     },
     MISSING_BUNDLE("ca.pem cannot be read (NoSuchFileException)") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.delete(bundle);
         }
     },
     UNREADABLE_BUNDLE("ca.pem cannot be read (NotARegularFile)") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.delete(bundle);
             Files.createDirectory(bundle);
         }
     },
-    HALF_A_KEY_SET("jwks.json: not a JWK set (RFC 7517 §5): expected JSON") {
+    TRUNCATED_KEY_SET("jwks.json: not a JWK set (RFC 7517 §5); expected JSON") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
-            halve(jwks);
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
+            truncateToHalf(jwks);
         }
     },
     EMPTY_KEY_FILE("jwks.json: not a JWK set") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.writeString(jwks, "");
         }
     },
-    STRANGE_KEY_SET("jwks.json: not a JWK set (RFC 7517 §5): expected an object with a list 'keys'") {
+    MALFORMED_KEY_SET("jwks.json: not a JWK set (RFC 7517 §5); expected an object with a 'keys' array") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.writeString(jwks, "{\"keys\": {\"kty\": [\"EC\"]}}");
         }
     },
     NESTED_KEY_SET("jwks.json: not a JWK set") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.writeString(jwks, "{\"keys\":" + "[".repeat(1_000_000));
         }
     },
     MISSING_KEY_SET("jwks.json cannot be read (NoSuchFileException)") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.delete(jwks);
         }
     },
-    HALF_A_REVOCATION_LIST("revocation list of ") {
+    TRUNCATED_REVOCATION_LIST("revocation list of ") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
-            halve(crl);
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
+            truncateToHalf(crl);
         }
     },
-    FOREIGN_REVOCATION_LIST("is signed by no CA of the trust bundle") {
+    FOREIGN_REVOCATION_LIST("is not signed by a CA in the trust bundle") {
         @Override
-        public void in(Path bundle, Path crl, Path jwks) throws IOException {
+        public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             CertificateIssuer foreign =
                     CertificateIssuer.selfSigned(CertificateSpec.authority("foreign"), Clock.systemUTC());
             Files.writeString(crl, foreign.revocationList());
         }
     };
 
-    private final String complaint;
+    private final String alarmText;
 
-    BadFile(String complaint) {
-        this.complaint = complaint;
+    BadFile(String alarmText) {
+        this.alarmText = alarmText;
     }
 
-    /** Makes the files of a namespace bad, each of which was good. */
-    public abstract void in(Path bundle, Path crl, Path jwks) throws IOException;
+    /**
+     * Corrupts or deletes one of the given files to produce the fault that this enum constant represents. All three
+     * files must be valid beforehand.
+     */
+    public abstract void applyTo(Path bundle, Path crl, Path jwks) throws IOException;
 
-    /** Part of what the alarm says. */
-    public String complaint() {
-        return complaint;
+    /** Returns text that must appear in the alarm that the gateway raises for the invalid file. */
+    public String alarmText() {
+        return alarmText;
     }
 
-    /** A name for a namespace with such a file. */
+    /** Returns a namespace name that is different for each constant of this enum. */
     public String namespace() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** A CA that ended long ago, in PEM. */
-    public static String endedAuthority() {
-        CertificateSpec ended = CertificateSpec.authority("ended")
+    /** Returns a PEM-encoded CA certificate that expired in 2001. */
+    public static String expiredCaPem() {
+        CertificateSpec expired = CertificateSpec.authority("outdated")
                 .validity(Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("2001-01-01T00:00:00Z"));
-        return CertificateIssuer.selfSigned(ended, Clock.systemUTC())
+        return CertificateIssuer.selfSigned(expired, Clock.systemUTC())
                 .credential()
                 .certificatePem();
     }
 
-    private static void halve(Path file) throws IOException {
-        String whole = Files.readString(file);
-        Files.writeString(file, whole.substring(0, whole.length() / 2));
+    private static void truncateToHalf(Path file) throws IOException {
+        String content = Files.readString(file);
+        Files.writeString(file, content.substring(0, content.length() / 2));
     }
 }

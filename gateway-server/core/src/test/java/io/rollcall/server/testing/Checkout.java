@@ -3,7 +3,7 @@ package io.rollcall.server.testing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds the files of this checkout from the tests of any module. */
+/** Locates files in the source repository, regardless of which module's tests are running. */
 public final class Checkout {
     private static final Path ROOT = root(Path.of("").toAbsolutePath());
 
@@ -18,12 +18,12 @@ public final class Checkout {
         throw new AssertionError(from + " is not inside a checkout");
     }
 
-    /** Returns the absolute form of a path that is relative to the root of the checkout. */
+    /** Resolves a path against the repository root, and returns the absolute path. */
     public static Path path(String path) {
         return ROOT.resolve(path);
     }
 
-    /** Returns the class path of a program that has been built: the module's jar and its libraries. */
+    /** Returns the class path for running an already built module: its jar, followed by its libraries. */
     public static String classPath(String module, String artifact) {
         Path target = path(module).resolve("target");
         return target.resolve(artifact + ".jar") + ":" + target.resolve("lib") + "/*";

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Texts in ASCII in files, compressed where the name ends with {@code .gz}. */
+/** Reads and writes ASCII text files, using gzip if the file name ends with {@code .gz}. */
 public final class CompressedText {
     private CompressedText() {}
 

@@ -5,12 +5,12 @@ import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.v1.*;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Says who called, and counts how often it was reached. */
+/** A fake gRPC service that echoes the caller's identity in each reply and counts the requests that it receives. */
 public final class EchoService extends GatewayServiceGrpc.GatewayServiceImplBase {
-    public final AtomicInteger reached = new AtomicInteger();
+    public final AtomicInteger requestCount = new AtomicInteger();
 
     private <R> void reply(StreamObserver<R> observer, R reply) {
-        reached.incrementAndGet();
+        requestCount.incrementAndGet();
         observer.onNext(reply);
         observer.onCompleted();
     }
@@ -44,13 +44,13 @@ public final class EchoService extends GatewayServiceGrpc.GatewayServiceImplBase
         reply(observer, HeartbeatResponse.newBuilder().setStatus(caller()).build());
     }
 
-    /** Echoes each heartbeat. */
+    /** Replies to each heartbeat on the stream. */
     @Override
     public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> observer) {
         return new StreamObserver<>() {
             @Override
             public void onNext(HeartbeatRequest request) {
-                reached.incrementAndGet();
+                requestCount.incrementAndGet();
                 observer.onNext(
                         HeartbeatResponse.newBuilder().setStatus(caller()).build());
             }

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A real etcd (Debian's {@code etcd-server}) with one or more members, on free ports of this machine. Without TLS, unless the
- * test brings certificates.
+ * A real etcd cluster (Debian's {@code etcd-server}) of one or more members on free local ports. The cluster uses TLS
+ * only if the test provides certificates.
  */
 public final class EtcdProcess implements AutoCloseable {
     private final List<Member> members;
@@ -29,12 +29,12 @@ public final class EtcdProcess implements AutoCloseable {
     }
 
     /**
-     * Certificates, PEM.
+     * The PEM files for mutual TLS between etcd and its clients.
      *
-     * @param clientCa of those that clients must show
+     * @param clientCa the CA that etcd trusts for client certificates
      */
     public record Tls(Path certificate, Path key, Path ca, Path clientCa, Path clientCertificate, Path clientKey) {
-        private List<String> ofServer() {
+        private List<String> serverOptions() {
             return List.of(
                     "--cert-file=" + certificate,
                     "--key-file=" + key,
@@ -42,21 +42,21 @@ public final class EtcdProcess implements AutoCloseable {
                     "--client-cert-auth");
         }
 
-        private List<String> ofClient() {
+        private List<String> clientOptions() {
             return List.of("--cacert=" + ca, "--cert=" + clientCertificate, "--key=" + clientKey);
         }
     }
 
-    /** One member. The test may kill it, stop it, and start it again with the same files. */
+    /** One etcd member. A test can kill it, pause it, and restart it with the same data directory. */
     public static final class Member {
         private final List<String> command;
-        private final HostPort clients;
+        private final HostPort clientAddress;
         private final Path log;
         private Process process;
 
-        private Member(List<String> command, HostPort clients, Path log) throws IOException {
+        private Member(List<String> command, HostPort clientAddress, Path log) throws IOException {
             this.command = command;
-            this.clients = clients;
+            this.clientAddress = clientAddress;
             this.log = log;
             this.process = run();
         }
@@ -69,7 +69,7 @@ public final class EtcdProcess implements AutoCloseable {
         }
 
         public HostPort address() {
-            return clients;
+            return clientAddress;
         }
 
         public void kill() throws InterruptedException {
@@ -80,7 +80,7 @@ public final class EtcdProcess implements AutoCloseable {
             process = run();
         }
 
-        /** @param name such as {@code STOP} and {@code CONT} */
+        /** Sends a signal, such as {@code STOP} or {@code CONT}, to the member's process. */
         public void signal(String name) throws IOException, InterruptedException {
             new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                     .inheritIO()
@@ -90,61 +90,68 @@ public final class EtcdProcess implements AutoCloseable {
 
         private boolean isReady() {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(clients.host(), clients.port()), 200);
-                // etcd listens before it has a leader, but reads only afterward. With TLS, it closes the connection.
+                socket.connect(new InetSocketAddress(clientAddress.host(), clientAddress.port()), 200);
+                // An open port does not mean that etcd is ready. etcd accepts connections early, but reads from them
+                // only after a leader is elected. So send a request and wait until etcd closes the connection. This
+                // also works with TLS, because etcd closes the connection as soon as it reads the plaintext request.
                 socket.setSoTimeout(1_000);
                 socket.getOutputStream().write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 socket.getInputStream().readAllBytes();
                 return true;
-            } catch (IOException notYet) {
+            } catch (IOException notReady) {
                 return false;
             }
         }
     }
 
-    /** Runs {@code etcdctl} with the first member, as an operator would, and returns what it prints. */
+    /** Runs {@code etcdctl} against the first member, as an operator would, and returns its output. */
     public String ctl(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(Tool.ETCDCTL.path(), "--endpoints=" + members.get(0).clients));
+        List<String> command =
+                new ArrayList<>(List.of(Tool.ETCDCTL.path(), "--endpoints=" + members.get(0).clientAddress));
         command.addAll(ctlOptions);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("ETCDCTL_API", "3");
         Process process = builder.start();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new AssertionError(command + ": " + printed);
+            throw new AssertionError(command + ": " + output);
         }
-        return printed;
+        return output;
     }
 
-    /** @param directory for the members' files, which the caller deletes */
+    /**
+     * Starts an etcd cluster of {@code count} members, and waits until all of them are ready for clients.
+     *
+     * @param directory the directory for the members' data and logs, which the caller must delete
+     */
     public static EtcdProcess start(Path directory, int count, String... options) throws IOException {
         return start(directory, count, "http", "127.0.0.1", List.of(options), List.of());
     }
 
-    /** As {@link #start(Path, int, String...)}, for clients at another address of this machine. */
+    /** Like {@link #start(Path, int, String...)}, but listens for clients on the given local address. */
     public static EtcdProcess startAt(String host, Path directory, int count) throws IOException {
         return start(directory, count, "http", host, List.of(), List.of());
     }
 
-    /** As {@link #start(Path, int, String...)}, one member that takes clients with certificates alone. */
+    /** Like {@link #start(Path, int, String...)}, but starts a single member that requires client certificates. */
     public static EtcdProcess start(Path directory, Tls tls) throws IOException {
-        return start(directory, 1, "https", "127.0.0.1", tls.ofServer(), tls.ofClient());
+        return start(directory, 1, "https", "127.0.0.1", tls.serverOptions(), tls.clientOptions());
     }
 
     private static EtcdProcess start(
             Path directory, int count, String scheme, String host, List<String> options, List<String> ctlOptions)
             throws IOException {
-        List<Integer> ports = freePorts(2 * count); // at once, or one might be given out twice
-        List<Integer> peers = ports.subList(0, count);
+        List<Integer> ports = freePorts(2 * count); // Allocate all ports in one call so that they are distinct.
+        List<Integer> peerPorts = ports.subList(0, count);
         List<Integer> clients = ports.subList(count, 2 * count);
-        String all = IntStream.range(0, count)
-                .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + peers.get(i))
+        String initialCluster = IntStream.range(0, count)
+                .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + peerPorts.get(i))
                 .collect(Collectors.joining(","));
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             String clientUrl = scheme + "://" + host + ":" + clients.get(i);
-            String peerUrl = "http://127.0.0.1:" + peers.get(i);
+            String peerUrl = "http://127.0.0.1:" + peerPorts.get(i);
             List<String> command = new ArrayList<>(List.of(
                     Tool.ETCD.path(),
                     "--name=m" + i,
@@ -153,7 +160,7 @@ public final class EtcdProcess implements AutoCloseable {
                     "--advertise-client-urls=" + clientUrl,
                     "--listen-peer-urls=" + peerUrl,
                     "--initial-advertise-peer-urls=" + peerUrl,
-                    "--initial-cluster=" + all,
+                    "--initial-cluster=" + initialCluster,
                     "--logger=zap",
                     "--log-level=warn"));
             command.addAll(options);
@@ -178,12 +185,12 @@ public final class EtcdProcess implements AutoCloseable {
         }
     }
 
-    /** Waits until all members serve clients, as after {@link Member#start}. */
+    /** Waits until all members serve clients, for example after {@link Member#start}. */
     public void awaitReady() throws IOException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         for (Member member : members) {
             while (!member.isReady()) {
-                if (System.nanoTime() > end || !member.process.isAlive()) {
+                if (System.nanoTime() > deadline || !member.process.isAlive()) {
                     close();
                     throw new IOException("etcd did not start: " + Files.readString(member.log));
                 }
@@ -201,7 +208,7 @@ public final class EtcdProcess implements AutoCloseable {
         }
     }
 
-    /** Deletes the history up to now, as the documentation says. */
+    /** Compacts etcd's history up to the current revision by running {@code etcdctl compact}. */
     public void compact() throws IOException, InterruptedException {
         String status = ctl("endpoint", "status", "--write-out=json");
         ctl("compact", status.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
@@ -215,7 +222,7 @@ public final class EtcdProcess implements AutoCloseable {
         return members.stream().map(Member::address).toList();
     }
 
-    /** As an option of the gateway. */
+    /** Returns the client addresses as a value for the gateway's {@code --etcd-endpoints} option. */
     public String endpoints() {
         return addresses().stream().map(HostPort::toString).collect(Collectors.joining(","));
     }

@@ -6,61 +6,61 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** A store that hands everything on to another. A test overrides what is to go wrong. */
+/** A store that forwards all calls to a delegate. Tests override methods to inject faults. */
 public class ForwardingStore implements RegistryStore {
-    private final RegistryStore store;
+    private final RegistryStore delegate;
 
-    public ForwardingStore(RegistryStore store) {
-        this.store = store;
+    public ForwardingStore(RegistryStore delegate) {
+        this.delegate = delegate;
     }
 
     @Override
     public String registryId() {
-        return store.registryId();
+        return delegate.registryId();
     }
 
     @Override
     public int slot(NamespaceName namespace) {
-        return store.slot(namespace);
+        return delegate.slot(namespace);
     }
 
     @Override
     public long branch(int slot) {
-        return store.branch(slot);
+        return delegate.branch(slot);
     }
 
     @Override
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
-        return store.load();
+        return delegate.load();
     }
 
     @Override
     public Limits limits() {
-        return store.limits();
+        return delegate.limits();
     }
 
     @Override
     public void follow(Follower follower) {
-        store.follow(follower);
+        delegate.follow(follower);
     }
 
     @Override
-    public boolean settle() throws IOException {
-        return store.settle();
+    public boolean resolveCommit() throws IOException {
+        return delegate.resolveCommit();
     }
 
     @Override
     public void commit(List<NamespaceChanges> batch) throws IOException {
-        store.commit(batch);
+        delegate.commit(batch);
     }
 
     @Override
     public void probe() throws IOException {
-        store.probe();
+        delegate.probe();
     }
 
     @Override
     public void close() {
-        store.close();
+        delegate.close();
     }
 }

@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The certificates that no handshake may get through with. Unless a case says otherwise, alpha's own CA has signed it,
- * so that nothing but the named fault keeps it out.
+ * Client certificates that must fail the TLS handshake. Unless a case states otherwise, the certificate is signed by
+ * the trusted CA of the test namespace "alpha". The fault named in the case's description is therefore the only reason
+ * to reject the certificate. The cases fall into three groups:
  *
  * <pre>
- *   leaf        what a member's own certificate must not be: a CA's, a server's, over …
- *   name        who it must not be: nobody, two, or one of whom there is another spelling
- *   chain       who must not vouch for it
+ *   leaf        wrong key usage or validity, such as a CA, server or expired certificate
+ *   name        a missing, repeated, invalid or non-canonical SPIFFE ID
+ *   chain       an untrusted issuer, a weak algorithm or an oversized chain
  * </pre>
  */
 public final class HostileCertificates {
@@ -34,8 +35,8 @@ public final class HostileCertificates {
     private final DevNamespace beta;
     private final Clock clock;
     private final Instant now;
-    private final CertificateSpec good;
-    private final String name;
+    private final CertificateSpec validSpec;
+    private final String spiffeId;
 
     private HostileCertificates(DevCerts certs, Clock clock) {
         this.certs = certs;
@@ -43,125 +44,134 @@ public final class HostileCertificates {
         this.beta = certs.namespace("beta");
         this.clock = clock;
         this.now = clock.instant();
-        this.good = alpha.nodeSpec(ID);
-        this.name = alpha.name().node(ID);
+        this.validSpec = alpha.nodeSpec(ID);
+        this.spiffeId = alpha.name().node(ID);
     }
 
     /**
-     * A certificate with its fault.
+     * An invalid certificate and a description of its fault.
      *
-     * @param shown to the gateway, with the key that it belongs to
+     * @param chain the chain to present to the gateway, with its private key
      */
-    public record Case(String what, ShownChain shown) {
+    public record Case(String description, FixedChainKeyManager chain) {
         @Override
         public String toString() {
-            return what;
+            return description;
         }
     }
 
-    /** All of them, against tenants alpha and beta. */
+    /** Returns all invalid certificates. {@code certs} must contain the namespaces "alpha" and "beta". */
     public static List<Case> all(DevCerts certs, Clock clock) {
         HostileCertificates corpus = new HostileCertificates(certs, clock);
-        return Stream.of(corpus.leaves(), corpus.names(), corpus.spellings(), corpus.chains())
+        return Stream.of(corpus.leaves(), corpus.names(), corpus.nonCanonicalNames(), corpus.chains())
                 .flatMap(cases -> cases)
                 .toList();
     }
 
-    /** What all of them are but for their fault: a certificate that is let in when it is shown in the same way. */
-    public static ShownChain faultless(DevCerts certs) {
+    /**
+     * Returns the valid certificate from which the invalid ones are derived. Tests use the valid certificate as a
+     * control, which the gateway must accept.
+     */
+    public static FixedChainKeyManager valid(DevCerts certs) {
         DevNamespace alpha = certs.namespace("alpha");
-        return ShownChain.of(alpha.issuer().certificate(alpha.nodeSpec(ID)));
+        return FixedChainKeyManager.of(alpha.issuer().certificate(alpha.nodeSpec(ID)));
     }
 
-    private Case byAlpha(String what, CertificateSpec spec) {
-        return new Case(what, ShownChain.of(alpha.issuer().certificate(spec)));
+    private Case issuedByAlpha(String description, CertificateSpec spec) {
+        return new Case(description, FixedChainKeyManager.of(alpha.issuer().certificate(spec)));
     }
 
-    private Case named(String what, String uri) {
-        return byAlpha(what, good.withoutNames().uri(uri));
+    private Case withUri(String description, String uri) {
+        return issuedByAlpha(description, validSpec.withoutNames().uri(uri));
     }
 
     private Stream<Case> leaves() {
         Duration day = Duration.ofDays(1);
         return Stream.of(
-                byAlpha("a CA", good.asAuthority(0)),
-                byAlpha("it may sign certificates", good.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.KEY_CERT_SIGN)),
-                byAlpha("it may sign revocation lists", good.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.CRL_SIGN)),
-                byAlpha("no keyUsage", good.keyUses()),
-                byAlpha("for key agreement only", good.keyUses(KeyUse.KEY_AGREEMENT)),
-                byAlpha("for encryption only", good.keyUses(KeyUse.KEY_ENCIPHERMENT)),
-                byAlpha("for servers only", good.purposes(Purpose.SERVER_AUTH)),
-                byAlpha("expired", good.validity(now.minus(day), now.minusSeconds(1))),
-                byAlpha("not yet valid", good.validity(now.plus(day), now.plus(day.multipliedBy(2)))),
-                byAlpha("it ends before it begins", good.validity(now.plus(day), now.minus(day))));
+                issuedByAlpha("a CA certificate", validSpec.asAuthority(0)),
+                issuedByAlpha(
+                        "keyUsage allows signing certificates",
+                        validSpec.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.KEY_CERT_SIGN)),
+                issuedByAlpha(
+                        "keyUsage allows signing CRLs", validSpec.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.CRL_SIGN)),
+                issuedByAlpha("no keyUsage", validSpec.keyUses()),
+                issuedByAlpha("for key agreement only", validSpec.keyUses(KeyUse.KEY_AGREEMENT)),
+                issuedByAlpha("for encryption only", validSpec.keyUses(KeyUse.KEY_ENCIPHERMENT)),
+                issuedByAlpha("for servers only", validSpec.purposes(Purpose.SERVER_AUTH)),
+                issuedByAlpha("expired", validSpec.validity(now.minus(day), now.minusSeconds(1))),
+                issuedByAlpha("not yet valid", validSpec.validity(now.plus(day), now.plus(day.multipliedBy(2)))),
+                issuedByAlpha("notAfter is before notBefore", validSpec.validity(now.plus(day), now.minus(day))));
     }
 
     private Stream<Case> names() {
         return Stream.of(
-                byAlpha("no name", good.withoutNames()),
-                byAlpha("a DNS name only", good.withoutNames().host("node-3.example")),
-                byAlpha("a DNS name like a SPIFFE ID", good.withoutNames().host(name)),
-                byAlpha("an address only", good.withoutNames().address("127.0.0.1")),
-                byAlpha("two URIs", good.uri(beta.name().node(ID))),
-                byAlpha(
-                        "two URIs, the other first",
-                        good.withoutNames().uri("https://x.example").uri(name)),
-                byAlpha("the same URI twice", good.uri(name)),
-                named("another trust domain", name.replace(DevCerts.TRUST_DOMAIN, "other.example")),
-                named("a trust domain below", name.replace(DevCerts.TRUST_DOMAIN, "sub." + DevCerts.TRUST_DOMAIN)),
-                named("a trust domain in capitals", name.replace(DevCerts.TRUST_DOMAIN, "ROLLCALL.DEV")),
-                named("no trust domain", name.replace(DevCerts.TRUST_DOMAIN, "")),
-                named("an unknown namespace", name.replace("alpha", "gamma")),
-                named("the namespace 'gateway'", name.replace("alpha", "gateway")),
-                named("another tenant's namespace", beta.name().node(ID)),
-                named("node 0", alpha.name().node(0)),
-                named("a negative node", alpha.name().node(-3)),
-                named("a node with leading zeros", name.replace("/3", "/003")),
-                named("a node with a sign", name.replace("/3", "/+3")),
-                named("a node beyond 31 bits", name.replace("/3", "/2147483648")),
-                named("a node that wraps around to 3", name.replace("/3", "/4294967299")),
-                named("a node in hex", name.replace("/3", "/0x3")),
-                named("an operator without a name", alpha.name().operator("")),
-                named("an operator '..'", alpha.name().operator("..")),
-                named("neither node nor operator", name.replace("/node/", "/root/")));
+                issuedByAlpha("no SAN", validSpec.withoutNames()),
+                issuedByAlpha("a DNS name only", validSpec.withoutNames().host("node-3.example")),
+                issuedByAlpha(
+                        "a SPIFFE ID as a DNS name", validSpec.withoutNames().host(spiffeId)),
+                issuedByAlpha("an IP address only", validSpec.withoutNames().address("127.0.0.1")),
+                issuedByAlpha("two URIs", validSpec.uri(beta.name().node(ID))),
+                issuedByAlpha(
+                        "two URIs, the SPIFFE ID last",
+                        validSpec.withoutNames().uri("https://x.example").uri(spiffeId)),
+                issuedByAlpha("the same URI twice", validSpec.uri(spiffeId)),
+                withUri("another trust domain", spiffeId.replace(DevCerts.TRUST_DOMAIN, "other.example")),
+                withUri(
+                        "a subdomain of the trust domain",
+                        spiffeId.replace(DevCerts.TRUST_DOMAIN, "sub." + DevCerts.TRUST_DOMAIN)),
+                withUri("an uppercase trust domain", spiffeId.replace(DevCerts.TRUST_DOMAIN, "ROLLCALL.DEV")),
+                withUri("no trust domain", spiffeId.replace(DevCerts.TRUST_DOMAIN, "")),
+                withUri("an unknown namespace", spiffeId.replace("alpha", "gamma")),
+                withUri("the namespace 'gateway'", spiffeId.replace("alpha", "gateway")),
+                withUri("another tenant's namespace", beta.name().node(ID)),
+                withUri("node 0", alpha.name().node(0)),
+                withUri("a negative node ID", alpha.name().node(-3)),
+                withUri("a node ID with leading zeros", spiffeId.replace("/3", "/003")),
+                withUri("a node ID with a plus sign", spiffeId.replace("/3", "/+3")),
+                withUri("a node ID that exceeds 31 bits", spiffeId.replace("/3", "/2147483648")),
+                withUri("a node ID that overflows to 3", spiffeId.replace("/3", "/4294967299")),
+                withUri("a hexadecimal node ID", spiffeId.replace("/3", "/0x3")),
+                withUri("an operator without a name", alpha.name().operator("")),
+                withUri("an operator named '..'", alpha.name().operator("..")),
+                withUri("neither node nor operator", spiffeId.replace("/node/", "/root/")));
     }
 
-    private Stream<Case> spellings() {
+    private Stream<Case> nonCanonicalNames() {
         return Stream.of(
-                named("a namespace in capitals", name.replace("alpha", "ALPHA")),
-                named("a percent-encoded letter", name.replace("alpha", "alph%61")),
-                named("percent-encoded dots", name.replace("alpha", "beta/%2e%2e/alpha")),
-                named("a percent-encoded slash", name.replace("/node/3", "%2fnode%2f3")),
-                named("a percent-encoded digit", name.replace("/3", "/%33")),
-                named("dots", name.replace("alpha", "beta/../alpha")),
-                named("one dot", name.replace("/node/", "/./node/")),
-                named("a double slash", name.replace("/node/", "//node/")),
-                named("a double slash in front", name.replace("/ns/", "//ns/")),
-                named("a trailing slash", name + "/"),
-                named("more segments", name + "/node/4"),
-                named("fewer segments", name.replace("/3", "")),
-                named("a query", name + "?node=4"),
-                named("a fragment", name + "#4"),
-                named("an empty fragment", name + "#"),
-                named("a port", name.replace("/ns/", ":8090/ns/")),
-                named("a user", name.replace("spiffe://", "spiffe://root@")),
-                named("parameters", name + ";x=1"),
-                named("another scheme", name.replace("spiffe:", "https:")),
-                named("a scheme in capitals", name.replace("spiffe:", "SPIFFE:")),
-                named("no scheme", name.replace("spiffe:", "")),
-                named("white space behind", name + " "),
-                named("a line break behind", name + "\n"),
-                named("a backslash", name.replace("/node/", "\\node/")),
-                named("a NUL behind", name + "\0"),
-                named("a NUL and another name", name + "\0" + beta.name().node(ID)),
-                named("a NUL in the namespace", name.replace("alpha", "alpha\0beta")),
-                // The bytes of a URI name go out as they are, whatever they mean.
-                named("Arabic digits", name.replace("/3", "/" + utf8("\u0663"))),
-                named("wide digits", name.replace("/3", "/" + utf8("\uFF13"))),
-                named("a Cyrillic letter", name.replace("alpha", utf8("\u0430lpha"))),
-                named("bytes that are no UTF-8", name.replace("alpha", "alph\u00FF\u00FE")),
-                named("a very long name", alpha.name().operator("a".repeat(4_000))),
-                named("an empty name", ""));
+                withUri("an uppercase namespace", spiffeId.replace("alpha", "ALPHA")),
+                withUri("a percent-encoded letter", spiffeId.replace("alpha", "alph%61")),
+                withUri("percent-encoded dots", spiffeId.replace("alpha", "beta/%2e%2e/alpha")),
+                withUri("a percent-encoded slash", spiffeId.replace("/node/3", "%2fnode%2f3")),
+                withUri("a percent-encoded digit", spiffeId.replace("/3", "/%33")),
+                withUri("a '..' segment", spiffeId.replace("alpha", "beta/../alpha")),
+                withUri("a '.' segment", spiffeId.replace("/node/", "/./node/")),
+                withUri("a double slash", spiffeId.replace("/node/", "//node/")),
+                withUri("a leading double slash", spiffeId.replace("/ns/", "//ns/")),
+                withUri("a trailing slash", spiffeId + "/"),
+                withUri("extra path segments", spiffeId + "/node/4"),
+                withUri("a missing path segment", spiffeId.replace("/3", "")),
+                withUri("a query", spiffeId + "?node=4"),
+                withUri("a fragment", spiffeId + "#4"),
+                withUri("an empty fragment", spiffeId + "#"),
+                withUri("a port", spiffeId.replace("/ns/", ":8090/ns/")),
+                withUri("user info", spiffeId.replace("spiffe://", "spiffe://root@")),
+                withUri("path parameters", spiffeId + ";x=1"),
+                withUri("another scheme", spiffeId.replace("spiffe:", "https:")),
+                withUri("an uppercase scheme", spiffeId.replace("spiffe:", "SPIFFE:")),
+                withUri("no scheme", spiffeId.replace("spiffe:", "")),
+                withUri("a trailing space", spiffeId + " "),
+                withUri("a trailing line break", spiffeId + "\n"),
+                withUri("a backslash", spiffeId.replace("/node/", "\\node/")),
+                withUri("a trailing NUL", spiffeId + "\0"),
+                withUri("a NUL and another name", spiffeId + "\0" + beta.name().node(ID)),
+                withUri("a NUL in the namespace", spiffeId.replace("alpha", "alpha\0beta")),
+                // Non-ASCII names. The certificate builder copies the bytes of a URI SAN without validating them.
+                withUri("Arabic digits", spiffeId.replace("/3", "/" + utf8("\u0663"))),
+                withUri("full-width digits", spiffeId.replace("/3", "/" + utf8("\uFF13"))),
+                withUri("a Cyrillic letter", spiffeId.replace("alpha", utf8("\u0430lpha"))),
+                withUri("invalid UTF-8", spiffeId.replace("alpha", "alph\u00FF\u00FE")),
+                withUri("a very long name", alpha.name().operator("a".repeat(4_000))),
+                withUri("an empty name", ""));
     }
 
     private static String utf8(String text) {
@@ -170,57 +180,78 @@ public final class HostileCertificates {
 
     private Stream<Case> chains() {
         CertificateSpec authority = CertificateSpec.authority("alpha");
-        CertificateIssuer namesake = CertificateIssuer.selfSigned(authority, clock);
-        CertificateIssuer below =
+        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(authority, clock);
+        CertificateIssuer betaIntermediate =
                 CertificateIssuer.of(beta.issuer().certificate(CertificateSpec.authority("middle")), clock);
-        Credential mine = alpha.issuer().certificate(good);
-        CertificateIssuer member = CertificateIssuer.of(mine, clock);
+        Credential nodeCredential = alpha.issuer().certificate(validSpec);
+        CertificateIssuer nodeAsIssuer = CertificateIssuer.of(nodeCredential, clock);
         X509Certificate alphaCa = alpha.issuer().authority();
         X509Certificate betaCa = beta.issuer().authority();
-        X509Certificate junk = namesake.authority();
+        X509Certificate unrelated = sameNameCa.authority();
         CertificateIssuer tooDeep =
                 CertificateIssuer.of(alpha.issuer().certificate(CertificateSpec.authority("deep")), clock);
         CertificateIssuer weak = CertificateIssuer.of(
                 alpha.issuer().certificate(CertificateSpec.authority("weak").signedBy("SHA1withECDSA")), clock);
-        X509Certificate bulky = namesake.certificate(withManyNames(good)).certificate();
+        X509Certificate oversized =
+                sameNameCa.certificate(withManyNames(validSpec)).certificate();
         return Stream.of(
                 new Case(
                         "self-signed",
-                        ShownChain.of(CertificateIssuer.selfSigned(good, clock).credential())),
-                new Case("by a CA of the same name", ShownChain.of(namesake.certificate(good), junk)),
-                new Case("by another tenant's CA", ShownChain.of(beta.issuer().certificate(good))),
+                        FixedChainKeyManager.of(
+                                CertificateIssuer.selfSigned(validSpec, clock).credential())),
                 new Case(
-                        "by another tenant's CA, shown along",
-                        ShownChain.of(beta.issuer().certificate(good), betaCa)),
+                        "issued by an untrusted CA with the same name",
+                        FixedChainKeyManager.of(sameNameCa.certificate(validSpec), unrelated)),
                 new Case(
-                        "by another tenant's CA, with mine shown along",
-                        ShownChain.of(beta.issuer().certificate(good), alphaCa)),
+                        "issued by another tenant's CA",
+                        FixedChainKeyManager.of(beta.issuer().certificate(validSpec))),
                 new Case(
-                        "by a CA below another tenant's",
-                        ShownChain.of(below.certificate(good), below.authority(), betaCa)),
+                        "issued by another tenant's CA, which is in the chain",
+                        FixedChainKeyManager.of(beta.issuer().certificate(validSpec), betaCa)),
                 new Case(
-                        "by the server's CA", ShownChain.of(certs.serverIssuer().certificate(good))),
-                new Case("the server's own", ShownChain.of(certs.server())),
-                new Case("by a member", ShownChain.of(member.certificate(alpha.nodeSpec(4)), mine.certificate())),
+                        "issued by another tenant's CA, with alpha's CA in the chain",
+                        FixedChainKeyManager.of(beta.issuer().certificate(validSpec), alphaCa)),
                 new Case(
-                        "by a member, its CA shown along",
-                        ShownChain.of(member.certificate(alpha.nodeSpec(4)), mine.certificate(), alphaCa)),
-                new Case("my CA itself", ShownChain.of(alpha.issuer().credential())),
+                        "issued by another tenant's intermediate CA",
+                        FixedChainKeyManager.of(
+                                betaIntermediate.certificate(validSpec), betaIntermediate.authority(), betaCa)),
                 new Case(
-                        "more strangers shown along than are looked at",
-                        ShownChain.of(mine, Collections.nCopies(10, junk).toArray(X509Certificate[]::new))),
-                new Case("my CA shown first", ShownChain.of(new Credential(mine.key(), alphaCa), mine.certificate())),
+                        "issued by the server's CA",
+                        FixedChainKeyManager.of(certs.serverIssuer().certificate(validSpec))),
+                new Case("the server's own certificate", FixedChainKeyManager.of(certs.server())),
                 new Case(
-                        "below an intermediate CA that mine does not permit",
-                        ShownChain.of(tooDeep.certificate(good), tooDeep.authority())),
-                new Case("by a CA that was signed by SHA-1", ShownChain.of(weak.certificate(good), weak.authority())),
-                byAlpha("signed by SHA-1", good.signedBy("SHA1withECDSA")),
-                byAlpha("RSA of 1024 bits", good.keys(RsaKeys.generate(1024))),
-                new Case("more than may be shown", ShownChain.of(mine, bulky)),
-                byAlpha("larger than may be shown", withManyNames(good)));
+                        "issued by a node",
+                        FixedChainKeyManager.of(
+                                nodeAsIssuer.certificate(alpha.nodeSpec(4)), nodeCredential.certificate())),
+                new Case(
+                        "issued by a node, with the node's CA in the chain",
+                        FixedChainKeyManager.of(
+                                nodeAsIssuer.certificate(alpha.nodeSpec(4)), nodeCredential.certificate(), alphaCa)),
+                new Case(
+                        "alpha's CA certificate itself",
+                        FixedChainKeyManager.of(alpha.issuer().credential())),
+                new Case(
+                        "too many unrelated certificates in the chain",
+                        FixedChainKeyManager.of(
+                                nodeCredential,
+                                Collections.nCopies(10, unrelated).toArray(X509Certificate[]::new))),
+                new Case(
+                        "alpha's CA first in the chain",
+                        FixedChainKeyManager.of(
+                                new Credential(nodeCredential.key(), alphaCa), nodeCredential.certificate())),
+                new Case(
+                        "issued by an intermediate CA that exceeds the path length constraint",
+                        FixedChainKeyManager.of(tooDeep.certificate(validSpec), tooDeep.authority())),
+                new Case(
+                        "issued by a CA that was signed with SHA-1",
+                        FixedChainKeyManager.of(weak.certificate(validSpec), weak.authority())),
+                issuedByAlpha("signed with SHA-1", validSpec.signedBy("SHA1withECDSA")),
+                issuedByAlpha("a 1024-bit RSA key", validSpec.keys(RsaKeys.generate(1024))),
+                new Case("a chain that exceeds the size limit", FixedChainKeyManager.of(nodeCredential, oversized)),
+                issuedByAlpha("a leaf that exceeds the size limit", withManyNames(validSpec)));
     }
 
-    /** Some 20 KiB; 16 may be shown. */
+    /** Adds DNS names until the certificate is about 20 KiB, which exceeds the gateway's size limit of 16 KiB. */
     private static CertificateSpec withManyNames(CertificateSpec spec) {
         CertificateSpec large = spec;
         for (int i = 0; i < 100; i++) {

@@ -28,21 +28,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Key sets member for member as issuers publish them, with keys made at run time: those for tokens beside those that are
- * not, or that nobody here can read.
+ * Test key sets (JWKS) that imitate those of real token issuers. The test sets have the same fields as the real sets,
+ * but the keys are generated at run time. Besides signing keys, some sets contain keys for other purposes or of
+ * unsupported types.
  */
 public final class KeySets {
-    /** Each key is generated once per JVM. */
+    /** Caches RSA keys by key ID, so that each key is generated only once per JVM. */
     private static final Map<String, RSAKey> RSA = new ConcurrentHashMap<>();
 
     private KeySets() {}
 
     /**
-     * A key by which the issuer signs tokens.
+     * A key with which the issuer signs tokens.
      *
-     * @param algorithm the one it signs by
+     * @param algorithm the signature algorithm that the issuer uses with this key
      */
-    public record Signing(String kid, JWK pair, JWSAlgorithm algorithm) {
+    public record SigningKey(String kid, JWK pair, JWSAlgorithm algorithm) {
         public JWSSigner signer() {
             try {
                 return pair instanceof RSAKey rsa ? new RSASSASigner(rsa) : new ECDSASigner((ECKey) pair);
@@ -51,33 +52,36 @@ public final class KeySets {
             }
         }
 
-        /** The same token, signed by this key and naming it. */
+        /**
+         * Returns a copy of {@code token}, signed with this key and with its {@code kid} header set to this key's ID.
+         */
         public TokenSpec sign(TokenSpec token) {
             return token.header("kid", kid).signedWith(algorithm, signer());
         }
     }
 
     /**
-     * What stands at an issuer's address.
+     * The key set that an issuer publishes at its JWKS URL.
      *
-     * @param signing its keys for tokens
-     * @param others how many keys there are beside them
+     * @param signing the keys that sign tokens
+     * @param otherKeyCount the number of keys in the set that are not usable signing keys
      */
-    public record Published(String issuer, String json, List<Signing> signing, int others) {
+    public record PublishedKeySet(String issuer, String json, List<SigningKey> signing, int otherKeyCount) {
         @Override
         public String toString() {
             return issuer;
         }
     }
 
-    /** All shapes. */
-    public static List<Published> all() {
-        return List.of(keycloak(), entra(), dex(), auth0(), okta(), spireBundle(), spireDiscovery(), strange());
+    /** Returns the key sets of all real-world token issuers that the tests imitate. */
+    public static List<PublishedKeySet> all() {
+        return List.of(
+                keycloak(), entra(), dex(), auth0(), okta(), spireBundle(), spireDiscovery(), withUnsupportedKeys());
     }
 
-    /** Keycloak 26: a key to sign, and one to encrypt. */
-    public static Published keycloak() {
-        Signing signing = rsa("k-sig", JWSAlgorithm.RS256);
+    /** Returns a key set like that of Keycloak 26, which has one signing key and one encryption key. */
+    public static PublishedKeySet keycloak() {
+        SigningKey signing = rsa("k-sig", JWSAlgorithm.RS256);
         return published(
                 "Keycloak",
                 List.of(signing),
@@ -85,11 +89,14 @@ public final class KeySets {
                 withCertificate(key(rsa("k-enc", JWSAlgorithm.RS256), "alg", "RSA-OAEP", "use", "enc"), signing.pair));
     }
 
-    /** Entra ID: no alg; a member 'issuer' beside those of the standard. */
-    public static Published entra() {
-        Signing first = rsa("e-1", JWSAlgorithm.RS256);
-        Signing second = rsa("e-2", JWSAlgorithm.RS256);
-        String[] members = {
+    /**
+     * Returns a key set like that of Microsoft Entra ID, which omits {@code alg} and adds nonstandard fields such as
+     * {@code issuer}.
+     */
+    public static PublishedKeySet entra() {
+        SigningKey first = rsa("e-1", JWSAlgorithm.RS256);
+        SigningKey second = rsa("e-2", JWSAlgorithm.RS256);
+        String[] fields = {
             "use",
             "sig",
             "x5t",
@@ -102,43 +109,46 @@ public final class KeySets {
         return published(
                 "Entra ID",
                 List.of(first, second),
-                withCertificate(key(first, members), first.pair),
-                withCertificate(key(second, members), second.pair));
+                withCertificate(key(first, fields), first.pair),
+                withCertificate(key(second, fields), second.pair));
     }
 
-    /** Dex: the key in use and the one before. */
-    public static Published dex() {
-        Signing now = rsa("d-now", JWSAlgorithm.RS256);
-        Signing before = rsa("d-before", JWSAlgorithm.RS256);
+    /** Returns a key set like that of the Dex identity provider, which has the current and the previous signing key. */
+    public static PublishedKeySet dex() {
+        SigningKey current = rsa("d-now", JWSAlgorithm.RS256);
+        SigningKey previous = rsa("d-before", JWSAlgorithm.RS256);
         return published(
                 "Dex",
-                List.of(now, before),
-                key(now, "alg", "RS256", "use", "sig"),
-                key(before, "alg", "RS256", "use", "sig"));
+                List.of(current, previous),
+                key(current, "alg", "RS256", "use", "sig"),
+                key(previous, "alg", "RS256", "use", "sig"));
     }
 
-    public static Published auth0() {
-        Signing signing = rsa("a-1", JWSAlgorithm.RS256);
+    public static PublishedKeySet auth0() {
+        SigningKey signing = rsa("a-1", JWSAlgorithm.RS256);
         return published(
                 "Auth0",
                 List.of(signing),
                 withCertificate(key(signing, "alg", "RS256", "use", "sig", "x5t", "a-1"), signing.pair));
     }
 
-    public static Published okta() {
-        Signing signing = rsa("o-1", JWSAlgorithm.RS256);
+    public static PublishedKeySet okta() {
+        SigningKey signing = rsa("o-1", JWSAlgorithm.RS256);
         return published("Okta", List.of(signing), key(signing, "alg", "RS256", "use", "sig"));
     }
 
-    /** A SPIFFE bundle: CAs of certificates, without kid, and keys of JWT-SVIDs, without alg. */
-    public static Published spireBundle() {
-        Signing first = ec("s-1", Curve.P_256, JWSAlgorithm.ES256);
-        Signing second = rsa("s-2", JWSAlgorithm.RS256);
+    /**
+     * Returns a key set that imitates a SPIFFE bundle. It contains X.509 CAs, which have no {@code kid} field, and JWT
+     * signing keys, which have no {@code alg} field.
+     */
+    public static PublishedKeySet spireBundle() {
+        SigningKey first = ec("s-1", Curve.P_256, JWSAlgorithm.ES256);
+        SigningKey second = rsa("s-2", JWSAlgorithm.RS256);
         Map<String, Object> ca = withCertificate(key(ec("ca", Curve.P_384, JWSAlgorithm.ES384)), first.pair);
         ca.put("use", "x509-svid");
         ca.remove("kid");
         Map<String, Object> withoutUse = key(ec("no-use", Curve.P_256, JWSAlgorithm.ES256));
-        return new Published(
+        return new PublishedKeySet(
                 "SPIRE bundle",
                 "{\"spiffe_sequence\":7,\"spiffe_refresh_hint\":300,\"keys\":"
                         + array(ca, key(first, "use", "jwt-svid"), key(second, "use", "jwt-svid"), withoutUse) + "}",
@@ -146,23 +156,23 @@ public final class KeySets {
                 2);
     }
 
-    /** SPIRE's OIDC discovery provider. */
-    public static Published spireDiscovery() {
-        Signing first = ec("p-1", Curve.P_256, JWSAlgorithm.ES256);
-        Signing second = ec("p-2", Curve.P_384, JWSAlgorithm.ES384);
+    /** Returns a key set like the one that SPIRE's OIDC discovery provider publishes. */
+    public static PublishedKeySet spireDiscovery() {
+        SigningKey first = ec("p-1", Curve.P_256, JWSAlgorithm.ES256);
+        SigningKey second = ec("p-2", Curve.P_384, JWSAlgorithm.ES384);
         return published(
                 "SPIRE discovery", List.of(first, second), key(first, "alg", "ES256", "use", "sig"), key(second));
     }
 
-    /** What nobody here can read, beside a good key. */
-    public static Published strange() {
-        Signing good = ec("good", Curve.P_521, JWSAlgorithm.ES512);
+    /** Returns a key set that contains one usable key and several keys whose type, curve or purpose is unsupported. */
+    public static PublishedKeySet withUnsupportedKeys() {
+        SigningKey good = ec("good", Curve.P_521, JWSAlgorithm.ES512);
         Map<String, Object> forEncryption = key(ec("agree", Curve.P_256, JWSAlgorithm.ES256));
         forEncryption.put("key_ops", List.of("deriveKey"));
         Map<String, Object> toVerify = key(good);
         toVerify.put("key_ops", List.of("verify", "wonder"));
         return published(
-                "strange kinds",
+                "unsupported key types",
                 List.of(good),
                 Map.of("kty", "AKP", "kid", "pq", "alg", "ML-DSA-44", "pub", "AAAA"),
                 Map.of("kty", "OKP", "kid", "ed", "crv", "Ed25519", "alg", "EdDSA", "use", "sig", "x", "AAAA"),
@@ -172,11 +182,11 @@ public final class KeySets {
                 toVerify);
     }
 
-    private static Signing rsa(String kid, JWSAlgorithm algorithm) {
-        return new Signing(kid, rsaKey(kid), algorithm);
+    private static SigningKey rsa(String kid, JWSAlgorithm algorithm) {
+        return new SigningKey(kid, rsaKey(kid), algorithm);
     }
 
-    /** The RSA key of 2048 bits with this id, the same one for each test of this process. */
+    /** Returns the 2048-bit RSA key with this ID. All tests in the JVM share the key. */
     public static RSAKey rsaKey(String kid) {
         return RSA.computeIfAbsent(kid, KeySets::newRsa);
     }
@@ -189,24 +199,27 @@ public final class KeySets {
                 .build();
     }
 
-    private static Signing ec(String kid, Curve curve, JWSAlgorithm algorithm) {
+    private static SigningKey ec(String kid, Curve curve, JWSAlgorithm algorithm) {
         try {
-            return new Signing(kid, new ECKeyGenerator(curve).keyID(kid).generate(), algorithm);
+            return new SigningKey(kid, new ECKeyGenerator(curve).keyID(kid).generate(), algorithm);
         } catch (JOSEException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** The public half with these members, name and value in turn. */
-    private static Map<String, Object> key(Signing signing, String... members) {
+    /**
+     * Returns the signing key's public JWK with extra fields added. {@code fields} holds alternating field names and
+     * values.
+     */
+    private static Map<String, Object> key(SigningKey signing, String... fields) {
         Map<String, Object> key = new LinkedHashMap<>(signing.pair.toPublicJWK().toJSONObject());
-        for (int i = 0; i < members.length; i += 2) {
-            key.put(members[i], members[i + 1]);
+        for (int i = 0; i < fields.length; i += 2) {
+            key.put(fields[i], fields[i + 1]);
         }
         return key;
     }
 
-    /** As issuers do, with a certificate of their own making. */
+    /** Adds a self-signed certificate to the JWK's {@code x5c} (certificate chain) field, as real issuers do. */
     private static Map<String, Object> withCertificate(Map<String, Object> key, JWK pair) {
         try {
             KeyPair keys = pair instanceof RSAKey rsa ? rsa.toKeyPair() : ((ECKey) pair).toKeyPair();
@@ -221,8 +234,8 @@ public final class KeySets {
     }
 
     @SafeVarargs
-    private static Published published(String issuer, List<Signing> signing, Map<String, Object>... keys) {
-        return new Published(issuer, "{\"keys\":" + array(keys) + "}", signing, keys.length - signing.size());
+    private static PublishedKeySet published(String issuer, List<SigningKey> signing, Map<String, Object>... keys) {
+        return new PublishedKeySet(issuer, "{\"keys\":" + array(keys) + "}", signing, keys.length - signing.size());
     }
 
     @SafeVarargs

@@ -8,42 +8,43 @@ import java.security.cert.X509Certificate;
 import java.util.Date;
 import java.util.Set;
 
-/** A certificate that is sent as other bytes than it is made of. */
+/** Wraps a valid certificate but returns a corrupted encoding, so that a TLS client sends malformed bytes. */
 public final class MangledCertificate extends X509Certificate {
     private static final long serialVersionUID = 1;
 
     private final X509Certificate original;
-    private final byte[] sent;
+    private final byte[] encoded;
 
-    private MangledCertificate(X509Certificate original, byte[] sent) {
+    private MangledCertificate(X509Certificate original, byte[] encoded) {
         this.original = original;
-        this.sent = sent;
+        this.encoded = encoded;
     }
 
-    /** Nothing that is a certificate at all. */
+    /** Returns a certificate whose encoded form is five bytes that cannot be parsed as X.509. */
     public static MangledCertificate garbage(X509Certificate original) {
         return new MangledCertificate(original, new byte[] {0x30, 3, 1, 2, 3});
     }
 
     /**
-     * Its key can still be found, but a critical extension is none: basicConstraints, a SET where a SEQUENCE should be.
+     * Returns a certificate with a corrupted basicConstraints extension, which is encoded as an ASN.1 SET instead of a
+     * SEQUENCE. The certificate's public key can still be parsed.
      */
     public static MangledCertificate withABrokenExtension(X509Certificate original)
             throws CertificateEncodingException {
-        byte[] sent = original.getEncoded();
+        byte[] encoded = original.getEncoded();
         byte[] extension = {0x55, 0x1D, 0x13, 1, 1, (byte) 0xFF, 4, 2, 0x30, 0};
-        for (int at = 0; at + extension.length <= sent.length; at++) {
-            if (java.util.Arrays.equals(sent, at, at + extension.length, extension, 0, extension.length)) {
-                sent[at + 8] = 0x31;
-                return new MangledCertificate(original, sent);
+        for (int offset = 0; offset + extension.length <= encoded.length; offset++) {
+            if (java.util.Arrays.equals(encoded, offset, offset + extension.length, extension, 0, extension.length)) {
+                encoded[offset + 8] = 0x31;
+                return new MangledCertificate(original, encoded);
             }
         }
-        throw new AssertionError("no basicConstraints in it");
+        throw new AssertionError("the certificate has no basicConstraints extension");
     }
 
     @Override
     public byte[] getEncoded() {
-        return sent.clone();
+        return encoded.clone();
     }
 
     @Override
@@ -63,13 +64,13 @@ public final class MangledCertificate extends X509Certificate {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // abstract all the same
+    @SuppressWarnings("deprecation") // The method is abstract, so it must be overridden.
     public Principal getIssuerDN() {
         return original.getIssuerDN();
     }
 
     @Override
-    @SuppressWarnings("deprecation") // abstract all the same
+    @SuppressWarnings("deprecation") // The method is abstract, so it must be overridden.
     public Principal getSubjectDN() {
         return original.getSubjectDN();
     }

@@ -7,31 +7,35 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a call, driven by hand: remembers what was sent, and takes more only while it reads.
+ * A fake gRPC server call that a test drives manually. It records the messages that the service sends. To simulate a
+ * client that has stopped reading, set {@link #isReading} to false, which makes {@link #isReady} return false.
  *
- * @param <S> the messages as the service sends them
- * @param <R> the messages as a client reads them
+ * @param <S> the message type that the service sends
+ * @param <R> the message type that a client receives
  */
 public final class ManualCall<S, R> extends ServerCallStreamObserver<S> {
-    public final List<R> answers = new ArrayList<>();
+    public final List<R> responses = new ArrayList<>();
     public final List<Throwable> failures = new ArrayList<>();
-    /** Messages that the service asked for; gRPC asks for the first by itself, unless told not to. */
-    public int asked = 1;
+    /**
+     * The number of inbound messages that the service has requested through flow control. The count starts at 1 because
+     * gRPC requests the first message automatically, unless the service calls {@link #disableAutoRequest}.
+     */
+    public int requested = 1;
 
     public boolean isReading = true;
     public boolean isCompleted;
 
-    private final Function<S, R> read;
+    private final Function<S, R> parser;
     private @Nullable Runnable onReady;
     private @Nullable Runnable onCancel;
     private @Nullable Runnable onClose;
 
-    public ManualCall(Function<S, R> read) {
-        this.read = read;
+    public ManualCall(Function<S, R> parser) {
+        this.parser = parser;
     }
 
-    /** Reads again, and tells the service. */
-    public void readAgain() {
+    /** Simulates a client that resumes reading, and runs the service's on-ready handler. */
+    public void resumeReading() {
         isReading = true;
         run(onReady);
     }
@@ -46,14 +50,14 @@ public final class ManualCall<S, R> extends ServerCallStreamObserver<S> {
 
     private static void run(@Nullable Runnable handler) {
         if (handler == null) {
-            throw new AssertionError("the service has set no such handler");
+            throw new AssertionError("the service did not set a handler for this event");
         }
         handler.run();
     }
 
     @Override
-    public void onNext(S answer) {
-        answers.add(read.apply(answer));
+    public void onNext(S response) {
+        responses.add(parser.apply(response));
     }
 
     @Override
@@ -78,12 +82,12 @@ public final class ManualCall<S, R> extends ServerCallStreamObserver<S> {
 
     @Override
     public void request(int count) {
-        asked += count;
+        requested += count;
     }
 
     @Override
     public void disableAutoRequest() {
-        asked = 0;
+        requested = 0;
     }
 
     @Override
@@ -103,7 +107,7 @@ public final class ManualCall<S, R> extends ServerCallStreamObserver<S> {
 
     @Override
     public void disableAutoInboundFlowControl() {
-        throw new AssertionError("deprecated");
+        throw new AssertionError("the service must not call the deprecated disableAutoInboundFlowControl");
     }
 
     @Override

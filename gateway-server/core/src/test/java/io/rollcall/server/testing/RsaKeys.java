@@ -8,7 +8,10 @@ import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import org.conscrypt.Conscrypt;
 
-/** Generates RSA keys in native code, because the JDK needs about a second per key in a test's JVM. */
+/**
+ * Generates RSA keys with Conscrypt's native code where possible, because the JDK's generator takes about a second per
+ * key in a test JVM.
+ */
 public final class RsaKeys {
     private RsaKeys() {}
 
@@ -17,10 +20,13 @@ public final class RsaKeys {
         return generate("RSA", bits);
     }
 
-    /** Returns a new key pair of the JDK's own classes. The algorithm is RSA or RSASSA-PSS. */
+    /**
+     * Returns a new key pair for the algorithm RSA or RSASSA-PSS. The keys are instances of the JDK's key classes, even
+     * if Conscrypt generated them.
+     */
     public static KeyPair generate(String algorithm, int bits) {
         try {
-            // BoringSSL rounds the size down to a multiple of 128 bits.
+            // Conscrypt (BoringSSL) rounds the key size down to a multiple of 128 bits, so use the JDK for other sizes.
             KeyPairGenerator generator = Conscrypt.isAvailable() && bits % 128 == 0
                     ? KeyPairGenerator.getInstance("RSA", Conscrypt.newProvider())
                     : KeyPairGenerator.getInstance("RSA");

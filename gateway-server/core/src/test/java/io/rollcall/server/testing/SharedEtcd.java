@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One etcd for all tests of this JVM, each of which uses its own key prefix. A test that stops, fills or compacts etcd
- * starts its own {@link EtcdProcess} instead.
+ * A single etcd server that all tests in this JVM share. Each test uses its own key prefix. A test that needs to stop
+ * etcd, fill it up or compact it must start its own {@link EtcdProcess} instead.
  */
 public final class SharedEtcd {
     private static @Nullable EtcdProcess etcd;
 
     private SharedEtcd() {}
 
-    /** Returns the etcd, which starts on first use and stops with the JVM. Do not close it. */
+    /** Returns the shared etcd server, starting it on first use. Do not close it; it stops when the JVM exits. */
     public static synchronized EtcdProcess get() {
         if (etcd == null) {
             etcd = start();

@@ -4,7 +4,7 @@ import io.rollcall.server.liveness.Ticker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A monotonic clock that a test moves. Thread-safe. */
+/** A monotonic clock that a test advances manually. Thread-safe. */
 public final class TestTicker implements Ticker {
     private final AtomicLong nanos;
 
@@ -12,7 +12,7 @@ public final class TestTicker implements Ticker {
         this(1_000_000_000L);
     }
 
-    /** @param start in nanoseconds; near {@link Long#MAX_VALUE}, it wraps */
+    /** Starts at the given time in nanoseconds. Use a value near {@link Long#MAX_VALUE} to test overflow. */
     public TestTicker(long start) {
         nanos = new AtomicLong(start);
     }
@@ -22,7 +22,7 @@ public final class TestTicker implements Ticker {
         return nanos.get();
     }
 
-    public void advance(Duration by) {
-        nanos.addAndGet(by.toNanos());
+    public void advance(Duration duration) {
+        nanos.addAndGet(duration.toNanos());
     }
 }

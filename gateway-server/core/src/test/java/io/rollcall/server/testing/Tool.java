@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * An external program that tests run. A test is skipped if its program is missing, with a message that says what to
+ * An external program that tests run. If the program is missing, the test is skipped with a message that says what to
  * install. In CI, {@code scripts/test} treats a skipped test as a failure.
  */
 public enum Tool {
@@ -25,7 +25,10 @@ public enum Tool {
     SETPRIV("setpriv", "util-linux"),
     SSLSCAN("sslscan", "sslscan");
 
-    /** {@code scripts/test} unpacks servers here, because installing them would start a service. */
+    /**
+     * The directory into which {@code scripts/test} unpacks the Debian packages of servers such as etcd. The packages
+     * are unpacked rather than installed, because installing them would start system services.
+     */
     public static final Path UNPACKED = Checkout.path("target/tools");
 
     private final String program;
@@ -36,7 +39,7 @@ public enum Tool {
         this.debianPackage = debianPackage;
     }
 
-    /** Returns the absolute path of the program, or skips the calling test. */
+    /** Returns the absolute path of the program. Skips the calling test if the program is not found. */
     public String path() {
         Stream<Path> searchPath =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
@@ -50,15 +53,15 @@ public enum Tool {
                 .toString();
     }
 
-    /** Returns the reason for skipping a test whose program or library is missing. */
-    public static String missing(String what, String debianPackage) {
-        return what + " is missing (on Debian or Ubuntu: apt-get install " + debianPackage + ")";
+    /** Returns the message to show when a test is skipped because a program or library is missing. */
+    public static String missing(String name, String debianPackage) {
+        return name + " is missing (on Debian or Ubuntu: apt-get install " + debianPackage + ")";
     }
 
     /**
      * Skips the calling test unless it runs as root on Linux.
      *
-     * @param purpose such as "mounting a small disk"
+     * @param purpose the operation that needs root, such as "mounting a small disk", for use in the skip message
      */
     public static void requireRoot(String purpose) {
         assumeTrue(

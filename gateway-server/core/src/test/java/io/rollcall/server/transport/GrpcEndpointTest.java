@@ -14,7 +14,7 @@ import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.identity.ClientTrust;
+import io.rollcall.server.identity.ClientTrustManager;
 import io.rollcall.server.identity.IdentityListener;
 import io.rollcall.server.identity.TestTrustPolicies;
 import io.rollcall.server.testing.RsaKeys;
@@ -41,7 +41,7 @@ class GrpcEndpointTest {
     private Path directory;
 
     @BeforeEach
-    void mint() {
+    void issueCertificates() {
         certs = DevCerts.in(directory, clock);
         certs.issue(NodeRange.of("alpha", 1, 1));
         config = ConfigReader.read(certs.configuration(), Map.of());
@@ -51,11 +51,11 @@ class GrpcEndpointTest {
         return new GrpcEndpoint(
                 config.settings()
                         .with(Setting.PORT, port)
-                        .with(Setting.CERTIFICATE, certificate)
-                        .with(Setting.KEY, key),
+                        .with(Setting.TLS_CERTIFICATE, certificate)
+                        .with(Setting.TLS_KEY, key),
                 Duration.ZERO,
-                new ClientTrust(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
-                new OpenSockets(100, List.of(), IdentityListener.NOBODY, System::nanoTime),
+                new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
+                new SocketTracker(100, List.of(), IdentityListener.NOOP, System::nanoTime),
                 new ServerTransportFilter() {},
                 List.of(),
                 List.of(),
@@ -70,40 +70,44 @@ class GrpcEndpointTest {
     }
 
     @Test
-    void certificateAndKeyThatDoNotBelongTogether_areRefused() {
+    void aMismatchedCertificateAndKey_areRefused() {
         Path other = certs.namespace("alpha").nodeDirectory(1).resolve("key.pem");
 
-        assertRefused(config.get(Setting.CERTIFICATE), other, other + " does not belong to the certificate");
+        assertRefused(config.get(Setting.TLS_CERTIFICATE), other, other + " does not belong to the certificate");
     }
 
     @Test
     void anExpiredCertificate_isRefused() {
         clock.advance(Duration.ofDays(31));
         assertRefused(
-                config.get(Setting.CERTIFICATE), config.get(Setting.KEY), "expired on 2030-01-31T00:00:00Z; renew it");
+                config.get(Setting.TLS_CERTIFICATE),
+                config.get(Setting.TLS_KEY),
+                "expired on 2030-01-31T00:00:00Z; renew it");
     }
 
     @Test
-    void aCertificateOfTheFuture_isRefused() {
+    void aNotYetValidCertificate_isRefused() {
         clock.advance(Duration.ofDays(-1));
         assertRefused(
-                config.get(Setting.CERTIFICATE), config.get(Setting.KEY), "is valid from 2029-12-31T23:59:00Z only");
+                config.get(Setting.TLS_CERTIFICATE),
+                config.get(Setting.TLS_KEY),
+                "is not valid until 2029-12-31T23:59:00Z");
     }
 
     @Test
-    void filesThatCannotBeRead_areNamed() {
+    void unreadableFiles_areNamedInTheError() {
         Path absent = directory.resolve("absent");
-        assertRefused(absent, config.get(Setting.KEY), "server certificate: " + absent + " cannot be read");
-        assertRefused(config.get(Setting.CERTIFICATE), absent, "server key: " + absent + " cannot be read");
+        assertRefused(absent, config.get(Setting.TLS_KEY), "server certificate: " + absent + " cannot be read");
+        assertRefused(config.get(Setting.TLS_CERTIFICATE), absent, "server key: " + absent + " cannot be read");
         assertRefused(
-                config.get(Setting.CERTIFICATE),
-                config.get(Setting.CERTIFICATE),
-                "holds no private key (expected PEM, 'BEGIN PRIVATE KEY'; found CERTIFICATE)");
+                config.get(Setting.TLS_CERTIFICATE),
+                config.get(Setting.TLS_CERTIFICATE),
+                "contains no private key (expected a 'BEGIN PRIVATE KEY' PEM block; found CERTIFICATE)");
     }
 
-    private Path own(String name, Credential credential, Credential... along) throws Exception {
+    private Path writePemFiles(String name, Credential credential, Credential... otherCertificates) throws Exception {
         StringBuilder pem = new StringBuilder();
-        for (Credential other : along) {
+        for (Credential other : otherCertificates) {
             pem.append(other.certificatePem());
         }
         Files.writeString(directory.resolve(name + ".key"), credential.keyPem());
@@ -114,28 +118,34 @@ class GrpcEndpointTest {
         return directory.resolve(name + ".key");
     }
 
-    /** Planted bug: not looked at. The gateway was ready, and each handshake failed as if for the client's certificate. */
+    /**
+     * Verifies that startup fails if the gateway's certificate is not valid for TLS servers. Without this check, the
+     * gateway would become ready, but every handshake would fail as if the client's certificate were at fault.
+     */
     @Test
-    void aCertificateThatIsForNoServer_isRefused() throws Exception {
+    void aCertificateWithoutServerUsage_isRefused() throws Exception {
         CertificateIssuer root = CertificateIssuer.selfSigned(CertificateSpec.authority("x"), clock);
         CertificateSpec server = CertificateSpec.server("CN=gateway");
-        Path encrypts = own("encrypts", root.certificate(server.keyUses(KeyUse.KEY_ENCIPHERMENT)));
+        Path encryptionOnly = writePemFiles("encrypts", root.certificate(server.keyUses(KeyUse.KEY_ENCIPHERMENT)));
         assertRefused(
-                encrypts,
+                encryptionOnly,
                 keyOf("encrypts"),
-                "server certificate: " + encrypts + " has keyUsage without digitalSignature (expected: with it, or no"
-                        + " keyUsage); get one for a TLS server");
-        Path clients = own("clients", root.certificate(server.purposes(Purpose.CLIENT_AUTH)));
-        assertRefused(clients, keyOf("clients"), clients + " has extendedKeyUsage without serverAuth");
+                "server certificate: " + encryptionOnly
+                        + " has a keyUsage extension that lacks digitalSignature, which a TLS server needs"
+                        + "; use a TLS server certificate");
+        Path clientOnly = writePemFiles("clients", root.certificate(server.purposes(Purpose.CLIENT_AUTH)));
+        assertRefused(
+                clientOnly, keyOf("clients"), clientOnly + " has an extendedKeyUsage extension that lacks serverAuth");
 
-        Path both = own("both", root.certificate(server.purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH)));
+        Path both = writePemFiles("both", root.certificate(server.purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH)));
         endpoint(0, both, keyOf("both")).close();
-        Path neither = own("neither", root.certificate(server.keyUses().purposes()));
+        Path neither =
+                writePemFiles("neither", root.certificate(server.keyUses().purposes()));
         endpoint(0, neither, keyOf("neither")).close();
     }
 
     @Test
-    void aWeakCertificate_orOneWeakOnItsWay_isRefused_withTheReason() throws Exception {
+    void aWeakLeafOrIntermediate_isRefusedWithTheReason() throws Exception {
         CertificateSpec server = CertificateSpec.server("CN=gateway");
         CertificateIssuer root = CertificateIssuer.selfSigned(
                 CertificateSpec.authority("x").subject("CN=root").asAuthority(1).signedBy("SHA1withECDSA"), clock);
@@ -143,33 +153,37 @@ class GrpcEndpointTest {
                 root.certificate(
                         CertificateSpec.authority("x").subject("CN=weak").signedBy("SHA1withECDSA")),
                 clock);
-        Path shortKey = own("short", root.certificate(server.keys(RsaKeys.generate(1024))));
+        Path shortKey = writePemFiles("short", root.certificate(server.keys(RsaKeys.generate(1024))));
         assertRefused(
                 shortKey,
                 keyOf("short"),
-                "server certificate: " + shortKey
-                        + ": 'CN=gateway' has an RSA key of 1024 bits (expected: at least 2048)");
-        Path below = own("below", weak.certificate(server), weak.credential(), root.credential());
-        assertRefused(below, keyOf("below"), below + ": 'CN=weak' is signed by SHA1withECDSA (expected: SHA-256");
-        // A root's own signature does not count, and the order of the file neither.
-        Path good = own("good", root.certificate(server), root.credential(), root.credential());
+                "server certificate: in " + shortKey
+                        + ", the certificate 'CN=gateway' has an RSA key of 1024 bits (expected: at least 2048)");
+        Path issuedByWeakCa = writePemFiles("below", weak.certificate(server), weak.credential(), root.credential());
+        assertRefused(
+                issuedByWeakCa,
+                keyOf("below"),
+                issuedByWeakCa + ", the certificate 'CN=weak' is signed with SHA1withECDSA (expected: SHA-256");
+        // This chain is accepted, although its root certificate is self-signed with SHA-1 and precedes the leaf
+        // certificate in the file.
+        Path good = writePemFiles("good", root.certificate(server), root.credential(), root.credential());
         endpoint(0, good, keyOf("good")).close();
-        Path edwards = own(
+        Path edwards = writePemFiles(
                 "edwards",
                 root.certificate(
                         server.keys(KeyPairGenerator.getInstance("Ed25519").generateKeyPair())));
-        assertRefused(edwards, keyOf("edwards"), "which TLS cannot use here (expected: RSA or EC)");
+        assertRefused(edwards, keyOf("edwards"), "which is not supported (expected: RSA or EC)");
     }
 
     @Test
-    void aPortInUse_isSaidSo() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
+    void aPortInUse_isReported() throws Exception {
+        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             GrpcEndpoint endpoint =
-                    endpoint(taken.getLocalPort(), config.get(Setting.CERTIFICATE), config.get(Setting.KEY));
+                    endpoint(occupied.getLocalPort(), config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
 
             assertThatThrownBy(endpoint::start)
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("cannot listen on localhost:" + taken.getLocalPort());
+                    .hasMessageContaining("cannot listen on localhost:" + occupied.getLocalPort());
             endpoint.close();
         }
     }

@@ -21,13 +21,13 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.failure.RefusalInterceptor;
-import io.rollcall.server.failure.RefusalListener;
-import io.rollcall.server.failure.RefusalThrottle;
-import io.rollcall.server.failure.ReplyRoom;
+import io.rollcall.server.error.RefusalInterceptor;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusalThrottle;
+import io.rollcall.server.error.ReplyBudget;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.PeerTrust;
-import io.rollcall.server.identity.grpc.PassedCallers;
+import io.rollcall.server.identity.grpc.ForwardedCallerInterceptor;
 import io.rollcall.server.identity.grpc.PeerInterceptor;
 import io.rollcall.server.testing.EchoService;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -56,16 +56,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may pass calls on, over real TLS. The service believes whom the header names, so nobody else may come so far. */
+/**
+ * Tests, over real TLS connections, which clients may forward calls to a gateway's peer port (the port for traffic
+ * between gateways). A header on each forwarded call identifies the original caller. The service trusts that header, so
+ * the port must refuse every client that is not a gateway.
+ */
 class PeerEndpointTest {
     private static final String DEV = "spiffe://rollcall.dev/ns/gateway/gateway/dev";
     private static final CallIdentity NODE =
-            CallIdentity.passedOn("spiffe://rollcall.dev/ns/alpha/node/1", "10.0.0.1:5000", "1f", "t1");
+            CallIdentity.forwarded("spiffe://rollcall.dev/ns/alpha/node/1", "10.0.0.1:5000", "1f", "t1");
 
     @TempDir
     private Path directory;
 
-    private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final Set<String> registeredGateways = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private DevCerts certs;
@@ -90,8 +94,8 @@ class PeerEndpointTest {
                         directory.resolve("crl.pem").toString()));
         PeerTrust trust = new PeerTrust(config, Clock.systemUTC());
         tls = new PeerTls(config, trust, Clock.systemUTC());
-        PeerInterceptor gateways = new PeerInterceptor(trust, running::contains);
-        running.add(DEV);
+        PeerInterceptor gateways = new PeerInterceptor(trust, registeredGateways::contains);
+        registeredGateways.add(DEV);
         endpoint = new PeerEndpoint(
                         "localhost",
                         0,
@@ -101,10 +105,10 @@ class PeerEndpointTest {
                                 new RefusalInterceptor(
                                         RandomGenerator.getDefault(),
                                         new RefusalThrottle(connection -> "", System::nanoTime, timer),
-                                        RefusalListener.NOBODY,
-                                        ReplyRoom.ENOUGH),
+                                        RefusalListener.NOOP,
+                                        ReplyBudget.UNLIMITED),
                                 gateways),
-                        List.of(ServerInterceptors.intercept(new EchoService(), new PassedCallers())))
+                        List.of(ServerInterceptors.intercept(new EchoService(), new ForwardedCallerInterceptor())))
                 .start();
     }
 
@@ -115,16 +119,16 @@ class PeerEndpointTest {
         timer.shutdownNow();
     }
 
-    private ManagedChannel open(ManagedChannel channel) {
+    private ManagedChannel track(ManagedChannel channel) {
         channels.add(channel);
         return channel;
     }
 
-    /** A client that trusts every server. */
-    private ManagedChannel by(Credential credential) throws IOException {
+    /** Returns a channel that presents the given credential and trusts every server. */
+    private ManagedChannel channelWith(Credential credential) throws IOException {
         Path certificate = Files.writeString(directory.resolve("client.pem"), credential.certificatePem());
         Path key = Files.writeString(directory.resolve("client.key"), credential.keyPem());
-        return open(NettyChannelBuilder.forAddress("localhost", endpoint.port())
+        return track(NettyChannelBuilder.forAddress("localhost", endpoint.port())
                 .sslContext(GrpcSslContexts.forClient()
                         .keyManager(certificate.toFile(), key.toFile())
                         .trustManager(InsecureTrustManagerFactory.INSTANCE)
@@ -132,18 +136,18 @@ class PeerEndpointTest {
                 .build());
     }
 
-    /** Returns whom the service takes for the caller. */
-    private static String callFor(CallIdentity caller, ManagedChannel channel) {
+    /** Forwards a call on behalf of {@code caller} and returns the identity that the service saw. */
+    private static String callOnBehalfOf(CallIdentity caller, ManagedChannel channel) {
         return GatewayServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(PassedCallers.header(caller)))
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(ForwardedCallerInterceptor.header(caller)))
                 .withDeadlineAfter(20, TimeUnit.SECONDS)
                 .getLeader(GetLeaderRequest.getDefaultInstance())
                 .getMessage();
     }
 
-    private static Status.Code refusal(ManagedChannel channel) {
+    private static Status.Code callStatus(ManagedChannel channel) {
         try {
-            var unused = callFor(NODE, channel);
+            var unused = callOnBehalfOf(NODE, channel);
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode();
@@ -151,105 +155,113 @@ class PeerEndpointTest {
     }
 
     @Test
-    void anotherGateway_passesItsCallersOn() {
-        ManagedChannel peer = open(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
-        assertThat(callFor(NODE, peer)).isEqualTo("alpha/node/1");
+    void aPeerGateway_canForwardCalls() {
+        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
     }
 
     @Test
-    void i1_membersAndStrangers_areNoGateways() throws IOException {
-        assertThat(refusal(by(certs.namespace("alpha").node(1).credential()))).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(refusal(by(certs.namespace("alpha").operator().credential())))
+    void i1_nonGatewayCertificates_areRefused() throws IOException {
+        assertThat(callStatus(channelWith(certs.namespace("alpha").node(1).credential())))
                 .isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(refusal(by(certs.server()))).as("without an identity").isEqualTo(Status.Code.UNAVAILABLE);
-        CertificateIssuer stranger =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("stranger"), Clock.systemUTC());
-        assertThat(refusal(by(stranger.certificate(DevCerts.peer("dev"))))).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(refusal(by(certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")))))
-                .as("a tenant's CA vouches for no gateway")
+        assertThat(callStatus(channelWith(certs.namespace("alpha").operator().credential())))
+                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(callStatus(channelWith(certs.server())))
+                .as("a certificate without a SPIFFE ID")
+                .isEqualTo(Status.Code.UNAVAILABLE);
+        CertificateIssuer unrelatedCa =
+                CertificateIssuer.selfSigned(CertificateSpec.authority("unrelated"), Clock.systemUTC());
+        assertThat(callStatus(channelWith(unrelatedCa.certificate(DevCerts.peer("dev")))))
+                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(callStatus(channelWith(certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")))))
+                .as("a tenant's CA cannot issue gateway certificates")
                 .isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
-    void aGatewayThatIsNotOnRecord_isRefused_andServedOnceItIs() throws IOException {
-        ManagedChannel other = by(certs.serverIssuer().certificate(DevCerts.peer("other")));
-        assertThat(refusal(other)).isEqualTo(Status.Code.PERMISSION_DENIED);
-        running.add("spiffe://rollcall.dev/ns/gateway/gateway/other");
-        assertThat(callFor(NODE, other)).isEqualTo("alpha/node/1");
+    void anUnregisteredGateway_isRefusedUntilItRegisters() throws IOException {
+        ManagedChannel other = channelWith(certs.serverIssuer().certificate(DevCerts.peer("other")));
+        assertThat(callStatus(other)).isEqualTo(Status.Code.PERMISSION_DENIED);
+        registeredGateways.add("spiffe://rollcall.dev/ns/gateway/gateway/other");
+        assertThat(callOnBehalfOf(NODE, other)).isEqualTo("alpha/node/1");
     }
 
     @Test
-    void i2_aWithdrawnGateway_isRefused_onItsOpenConnection() throws IOException {
+    void i2_aRevokedGateway_isRefusedOnItsOpenConnection() throws IOException {
         Credential credential = certs.serverIssuer().certificate(DevCerts.peer("dev"));
-        ManagedChannel peer = by(credential);
-        assertThat(callFor(NODE, peer)).isEqualTo("alpha/node/1");
+        ManagedChannel peer = channelWith(credential);
+        assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
         Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(credential.certificate()));
-        tls.renew();
-        assertThat(refusal(peer)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        tls.reload();
+        assertThat(callStatus(peer)).isEqualTo(Status.Code.UNAUTHENTICATED);
     }
 
     @Test
-    void i2_aWithdrawnGateway_isAskedNoMore_onTheOpenConnectionToIt() throws Exception {
-        ManagedChannel peer = open(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
-        assertThat(callFor(NODE, peer)).isEqualTo("alpha/node/1");
+    void i2_theChannelToARevokedGateway_isClosed() throws Exception {
+        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
         tls.sweep();
         assertThat(peer.isShutdown()).isFalse();
 
-        X509Certificate called = ServerCertificate.load(
+        X509Certificate serverCertificate = ServerCertificate.load(
                         directory.resolve("gateway/peer/cert.pem"),
                         directory.resolve("gateway/peer/key.pem"),
                         Instant.now())
                 .chain()
                 .get(0);
-        Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(called));
-        tls.renew();
+        Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(serverCertificate));
+        tls.reload();
         tls.sweep();
         assertThat(peer.isShutdown()).isTrue();
     }
 
     @Test
-    void aRenewedCertificate_withAnotherName_isRefused_andOthersStillReachTheGateway() throws IOException {
+    void aRenewedCertificateWithADifferentId_isRefused_andTheOldOneStaysActive() throws IOException {
         Credential renamed = certs.serverIssuer().certificate(DevCerts.peer("other"));
         Files.writeString(directory.resolve("gateway/peer/cert.pem"), renamed.certificatePem());
         Files.writeString(directory.resolve("gateway/peer/key.pem"), renamed.keyPem());
-        assertThatThrownBy(tls::renew).hasMessageContaining("gateway/other (expected: " + DEV);
-        assertThat(callFor(NODE, open(tls.connect(new HostPort("localhost", endpoint.port()), DEV))))
+        assertThatThrownBy(tls::reload)
+                .hasMessageContaining("gateway/other, but the other gateways know this gateway as " + DEV);
+        assertThat(callOnBehalfOf(NODE, track(tls.connect(new HostPort("localhost", endpoint.port()), DEV))))
                 .isEqualTo("alpha/node/1");
     }
 
-    /** Heartbeats come on one stream for as long as two gateways run. */
+    /**
+     * One gateway forwards heartbeats to another on a single long-lived stream, so the receiving gateway must check on
+     * every message that the sender is still a registered gateway.
+     */
     @Test
-    void i2_aGatewayThatIsOnRecordNoMore_isRefused_onItsOpenStream() {
-        ManagedChannel peer = open(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    void i2_aDeregisteredGateway_isRefusedOnItsOpenStream() {
+        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
         StreamObserver<HeartbeatRequest> stream = GatewayServiceGrpc.newStub(peer)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(PassedCallers.header(NODE)))
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(ForwardedCallerInterceptor.header(NODE)))
                 .keepAlive(new StreamObserver<>() {
                     @Override
-                    public void onNext(HeartbeatResponse answer) {
-                        heard.add(answer.getStatus());
+                    public void onNext(HeartbeatResponse response) {
+                        received.add(response.getStatus());
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        heard.add(Status.fromThrowable(failure).getCode().toString());
+                        received.add(Status.fromThrowable(failure).getCode().toString());
                     }
 
                     @Override
                     public void onCompleted() {}
                 });
         stream.onNext(HeartbeatRequest.getDefaultInstance());
-        await().until(() -> heard.size() == 1);
-        running.clear();
+        await().until(() -> received.size() == 1);
+        registeredGateways.clear();
         stream.onNext(HeartbeatRequest.getDefaultInstance());
-        await().until(() -> heard.size() == 2);
-        assertThat(heard).containsExactly("alpha/node/1", "PERMISSION_DENIED");
+        await().until(() -> received.size() == 2);
+        assertThat(received).containsExactly("alpha/node/1", "PERMISSION_DENIED");
     }
 
     @Test
-    void callers_areNotSentToAnotherGateway_thanTheOneMeant() {
-        ManagedChannel peer = open(tls.connect(
+    void calls_areNotForwardedToAGatewayWithAnUnexpectedId() {
+        ManagedChannel peer = track(tls.connect(
                 new HostPort("localhost", endpoint.port()), "spiffe://rollcall.dev/ns/gateway/gateway/other"));
-        assertThatThrownBy(() -> callFor(NODE, peer)).isInstanceOf(StatusRuntimeException.class);
+        assertThatThrownBy(() -> callOnBehalfOf(NODE, peer)).isInstanceOf(StatusRuntimeException.class);
     }
 }

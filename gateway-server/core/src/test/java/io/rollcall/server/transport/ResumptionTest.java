@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.EchoService;
-import io.rollcall.server.testing.TestGate;
+import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.server.testing.Tool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,12 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A client whose certificate was withdrawn must not come back by resuming its TLS session, which asks for none. Red
- * without {@link TlsDefaults}: the session is resumed and the connection stays open.
+ * Verifies that TLS sessions cannot be resumed. Resuming a session requires no certificate, so a client with a revoked
+ * certificate could reconnect that way. {@link TlsDefaults} disables resumption.
  */
 class ResumptionTest {
     private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
-    // Forbidden (RFC 9113 §6.7): the server closes the connection, after all that the handshake has to say.
+    // An HTTP/2 PING frame with a nonzero stream ID, which is a protocol error (RFC 9113 §6.7). The test sends it to
+    // make the server close the connection after the TLS handshake, so that openssl exits.
     private static final byte[] PING_ON_A_STREAM = {0, 0, 8, 6, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0};
 
     @TempDir
@@ -64,20 +65,20 @@ class ResumptionTest {
         String certificate = node.resolve("cert.pem").toString();
         String key = node.resolve("key.pem").toString();
         Path session = directory.resolve("session");
-        try (TestGate gate = new TestGate(certs, Clock.systemUTC(), new EchoService())) {
-            String first =
-                    openssl(gate.port(), protocol, "-cert", certificate, "-key", key, "-sess_out", session.toString());
+        try (TestNodePort nodePort = new TestNodePort(certs, Clock.systemUTC(), new EchoService())) {
+            String first = openssl(
+                    nodePort.port(), protocol, "-cert", certificate, "-key", key, "-sess_out", session.toString());
             assertThat(first).contains("New, TLSv1").doesNotContain("alert");
-            assertThat(gate.connections).hasValue(1);
+            assertThat(nodePort.connections).hasValue(1);
 
-            List<String> again = new ArrayList<>(List.of(protocol));
+            List<String> resumeOptions = new ArrayList<>(List.of(protocol));
             if (Files.exists(session)) {
-                again.addAll(List.of("-sess_in", session.toString()));
+                resumeOptions.addAll(List.of("-sess_in", session.toString()));
             }
-            String second = openssl(gate.port(), again.toArray(new String[0]));
+            String second = openssl(nodePort.port(), resumeOptions.toArray(new String[0]));
 
             assertThat(second).doesNotContain("Reused,").contains("alert");
-            assertThat(gate.connections).hasValue(1);
+            assertThat(nodePort.connections).hasValue(1);
         }
     }
 }

@@ -8,9 +8,9 @@ import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Change;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.LogEntry;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.registry.grpc.RegistryMessages;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.WatchChange;
@@ -21,11 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Kept encodings of changes.
- *
- * <p>Planted bugs: the encoding is found by its place alone; it is kept for ever.
- */
+/** Tests the cache of encoded changes. */
 class ChangeMessagesTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
 
@@ -34,7 +30,7 @@ class ChangeMessagesTest {
     private final Leases leases = new Leases(ticker);
     private final RegistryMessages messages = new RegistryMessages(leases, clock);
     private final ChangeMessages changes = new ChangeMessages(messages, ticker::nanos);
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     private LogEntry entry(int node) {
         return new LogEntry(
@@ -46,7 +42,7 @@ class ChangeMessagesTest {
     }
 
     @Test
-    void aChange_isEncodedOnce_andIsItsOwn() throws InvalidProtocolBufferException {
+    void aChange_isEncodedOnce_andNeverGetsAnotherChangesEncoding() throws InvalidProtocolBufferException {
         alpha.register(1, 11);
         LogEntry first = entry(1);
         alpha.register(1, 12);
@@ -61,23 +57,23 @@ class ChangeMessagesTest {
     }
 
     @Test
-    void lastSeen_isRenewedAfterHalfASecond() throws InvalidProtocolBufferException {
+    void lastSeen_isRefreshedAfterHalfASecond() throws InvalidProtocolBufferException {
         alpha.register(1, 11);
-        leases.decides(ALPHA, alpha.state(), Tenure.FOREVER);
+        leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
         LogEntry entry = entry(1);
         byte[] bytes = changes.encoded(ALPHA, entry);
         advance(Duration.ofMillis(499));
-        leases.beat(ALPHA, NodeId.of(1), 11).join();
+        leases.renew(ALPHA, NodeId.of(1), 11).join();
         assertThat(changes.encoded(ALPHA, entry)).isSameAs(bytes);
         advance(Duration.ofMillis(1));
-        WatchChange renewed = parsed(changes.encoded(ALPHA, entry));
-        assertThat(renewed).isEqualTo(messages.change(ALPHA, entry.change()));
-        assertThat(renewed.getNode().getLastSeen())
+        WatchChange refreshed = parsed(changes.encoded(ALPHA, entry));
+        assertThat(refreshed).isEqualTo(messages.change(ALPHA, entry.change()));
+        assertThat(refreshed.getNode().getLastSeen())
                 .isGreaterThan(parsed(bytes).getNode().getLastSeen());
     }
 
-    private void advance(Duration by) {
-        ticker.advance(by);
-        clock.advance(by);
+    private void advance(Duration duration) {
+        ticker.advance(duration);
+        clock.advance(duration);
     }
 }

@@ -3,9 +3,9 @@ package io.rollcall.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.List;
@@ -13,24 +13,24 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a watcher is sent, by a history, a pool and a time that the test drives by hand. */
+/** Tests the messages that watchers receive. The test controls the history, the executor and the clock. */
 class FeedTest {
-    private static final int HELD = 16;
-    /** About what one of the changes here costs. */
-    private static final int SMALL_CHANGE = 256 + 56 + 8;
+    private static final int MAX_ENTRIES = 16;
+    /** The approximate size in bytes of one change in these tests. */
+    private static final int CHANGE_BYTES = 256 + 56 + 8;
 
-    private static final long HELD_BYTES = Long.MAX_VALUE;
-    private static final int MOST = 3;
+    private static final long MAX_BYTES = Long.MAX_VALUE;
+    private static final int MAX_WATCHERS = 3;
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final String REGISTRY = "registry-1";
 
-    private final HandPool pool = new HandPool();
+    private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
-    private final Feed feed = new Feed(HELD, HELD_BYTES, namespace -> MOST, IDLE, pool, ticker::nanos);
-    private final HandWrittenNamespace alpha = new HandWrittenNamespace(feed);
+    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+    private final FeedNamespaceFixture alpha = new FeedNamespaceFixture(feed);
 
     private Subscription watch(ResumePoint from, RecordingSink sink) {
-        Subscription subscription = feed.subscribe(HandWrittenNamespace.NAME, from, sink);
+        Subscription subscription = feed.subscribe(FeedNamespaceFixture.NAME, from, sink);
         subscription.wake();
         pool.runAll();
         return subscription;
@@ -50,109 +50,126 @@ class FeedTest {
         return LongStream.rangeClosed(after + 1, to).boxed().toList();
     }
 
-    /** The ring has wrapped three times; who resumes at any revision has the rest, or is told that it has not. */
+    /**
+     * Makes enough changes for the history's ring buffer to wrap around three times. Verifies that a watcher that
+     * resumes at any revision receives either all later changes or a resync.
+     */
     @Test
-    void w1_resumingAtEveryRevision_givesExactlyTheRest_orSaysWhichAreNotHeld() {
+    void w1_resumingAtAnyRevision_deliversExactlyTheLaterChanges_orAResync() {
         long last = 50;
         alpha.change((int) last);
         for (long seen = 0; seen <= last; seen++) {
             RecordingSink sink = new RecordingSink();
             Subscription subscription = watch(after(seen), sink);
-            if (seen < last - HELD) {
-                assertThat(sink.words)
+            if (seen < last - MAX_ENTRIES) {
+                assertThat(sink.messages)
                         .containsExactly(
-                                "resync at 50: the changes after revision " + seen + " are not held any more",
+                                "resync at 50: the changes after revision " + seen + " have been compacted",
                                 "snapshot at 50: 3 nodes, part",
                                 "snapshot at 50: 3 nodes, part",
                                 "snapshot at 50: 1 nodes, complete");
             } else {
                 assertThat(sink.revisions).isEqualTo(range(seen, last));
             }
-            subscription.end();
+            subscription.stop();
         }
     }
 
-    /** The store holds the latest changes, so that a restart costs nobody a snapshot. */
+    /** The store retains the latest changes, so that watchers can resume after a restart without a snapshot. */
     @Test
-    void w1_afterARestart_whoResumes_hasTheRest_ofWhatIsStillKnown() {
+    void w1_afterARestart_aWatcherCanResumeFromRetainedChanges() {
         alpha.change(8);
-        Feed restarted = new Feed(HELD, HELD_BYTES, namespace -> MOST, IDLE, pool, ticker::nanos);
-        alpha.beginIn(restarted, 5);
+        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+        alpha.restoreInto(restarted, 5);
         for (long seen = 0; seen <= 8; seen++) {
             RecordingSink sink = new RecordingSink();
-            Subscription subscription = restarted.subscribe(HandWrittenNamespace.NAME, after(seen), sink);
+            Subscription subscription = restarted.subscribe(FeedNamespaceFixture.NAME, after(seen), sink);
             subscription.wake();
             pool.runAll();
             if (seen < 3) {
-                assertThat(sink.words.get(0))
-                        .isEqualTo("resync at 8: the changes after revision " + seen + " are not held any more");
+                assertThat(sink.messages.get(0))
+                        .isEqualTo("resync at 8: the changes after revision " + seen + " have been compacted");
             } else {
                 assertThat(sink.revisions).isEqualTo(range(seen, 8));
             }
-            subscription.end();
+            subscription.stop();
         }
     }
 
-    /** The branch of the changes to come is known before the first of them. */
+    /**
+     * A gateway that becomes a namespace's owner starts a new branch of the revision history (like a PostgreSQL
+     * timeline). Watchers must learn the new branch's id even before the first change is made on that branch.
+     */
     @Test
-    void w1_whenThisGatewayBeginsToDecide_watchersSeeTheBranchItDecidesOn() {
+    void w1_afterPromotion_watchersSeeTheNewBranch() {
         alpha.change(2);
-        feed.decides(HandWrittenNamespace.NAME, alpha.state().startedAs(8), Tenure.FOREVER);
-        assertThat(feed.of(HandWrittenNamespace.NAME).state().branches().current())
+        feed.promoted(FeedNamespaceFixture.NAME, alpha.state().startedAs(8), Ownership.PERMANENT);
+        assertThat(feed.of(FeedNamespaceFixture.NAME).state().branches().current())
                 .isEqualTo(8);
     }
 
-    /** The pool's thread would end by it, and the stream stand still for ever. */
+    /**
+     * Verifies that an Error thrown while sending to a watcher is caught. An uncaught Error would terminate the pool
+     * thread and leave the stream hanging forever.
+     */
     @Test
-    void anError_endsTheStreamItBefell_withAWord() {
+    void anError_closesOnlyTheAffectedStream_withAReason() {
         RecordingSink broken = new RecordingSink();
-        broken.failure = new StackOverflowError("in a test");
+        broken.failure = new StackOverflowError("simulated failure");
         RecordingSink starved = new RecordingSink();
         starved.failure = new OutOfMemoryError("Cannot reserve 4194304 bytes of direct buffer memory");
-        RecordingSink well = new RecordingSink();
+        RecordingSink healthy = new RecordingSink();
         alpha.change(1);
         watch(after(0), broken);
         watch(after(0), starved);
-        watch(after(0), well);
+        watch(after(0), healthy);
 
-        assertThat(broken.words).singleElement().asString().contains("INTERNAL");
-        assertThat(starved.words).singleElement().asString().contains("OUT_OF_MEMORY");
-        assertThat(well.words).containsExactly("changes to 1");
-        assertThat(watch(after(1)).words).as("it makes room").hasSize(1);
+        assertThat(broken.messages).singleElement().asString().contains("INTERNAL");
+        assertThat(starved.messages).singleElement().asString().contains("OUT_OF_MEMORY");
+        assertThat(healthy.messages).containsExactly("changes to 1");
+        assertThat(watch(after(1)).messages)
+                .as("the failed streams released their quota")
+                .hasSize(1);
     }
 
     @Test
-    void whoIsWokenAgain_beforeItWasServed_isServedOnce_byOneTask() {
+    void repeatedWakeUps_areCoalescedIntoOneTask() {
         RecordingSink sink = new RecordingSink();
-        Subscription subscription = feed.subscribe(HandWrittenNamespace.NAME, ResumePoint.snapshot(), sink);
+        Subscription subscription = feed.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink);
         subscription.wake();
         subscription.wake();
-        assertThat(pool.waiting()).isEqualTo(1);
+        assertThat(pool.pendingTasks()).isEqualTo(1);
         pool.runAll();
         subscription.wake();
-        assertThat(pool.waiting()).as("and again later").isEqualTo(1);
+        assertThat(pool.pendingTasks())
+                .as("a later wake-up schedules a new task")
+                .isEqualTo(1);
         pool.runAll();
-        assertThat(sink.words).hasSize(1);
+        assertThat(sink.messages).hasSize(1);
     }
 
     @Test
-    void w1_whoResumesAndMissedNothing_isToldSoAtOnce() {
+    void w1_anUpToDateWatcher_getsProgressImmediately() {
         alpha.change(5);
-        assertThat(watch(after(5)).words).containsExactly("progress to 5");
+        assertThat(watch(after(5)).messages).containsExactly("progress to 5");
     }
 
     @Test
-    void w1_aRevisionThatHasNotBeen_isAnsweredByResyncAndSnapshot() {
+    void w1_aFutureRevision_causesAResyncAndSnapshot() {
         alpha.change(2);
-        assertThat(watch(after(3)).words)
-                .containsExactly("resync at 2: revision 3 has not been yet", "snapshot at 2: 2 nodes, complete");
+        assertThat(watch(after(3)).messages)
+                .containsExactly(
+                        "resync at 2: revision 3 is higher than the gateway's current revision",
+                        "snapshot at 2: 2 nodes, complete");
     }
 
     @Test
-    void w1_aRevisionOfAnotherRegistry_isAnsweredByResyncAndSnapshot() {
+    void w1_aRevisionOfAnotherRegistry_causesAResyncAndSnapshot() {
         alpha.change(2);
-        assertThat(watch(ResumePoint.resume(1, "registry-0", 2, REGISTRY)).words)
-                .containsExactly("resync at 2: the registry is another one since", "snapshot at 2: 2 nodes, complete");
+        assertThat(watch(ResumePoint.resume(1, "registry-0", 2, REGISTRY)).messages)
+                .containsExactly(
+                        "resync at 2: the request's registry_id does not match the current registry",
+                        "snapshot at 2: 2 nodes, complete");
     }
 
     @Test
@@ -160,21 +177,21 @@ class FeedTest {
         RecordingSink sink = watch(ResumePoint.snapshot());
         alpha.change(1);
         pool.runAll();
-        assertThat(sink.words).containsExactly("snapshot at 0: 0 nodes, complete", "changes to 1");
+        assertThat(sink.messages).containsExactly("snapshot at 0: 0 nodes, complete", "changes to 1");
     }
 
     @Test
-    void w1_whatHappensDuringASnapshot_comesAfterIt() {
+    void w1_changesDuringASnapshot_areSentAfterIt() {
         alpha.change(7);
         RecordingSink sink = new RecordingSink();
-        sink.room = 1;
+        sink.capacity = 1;
         Subscription subscription = watch(ResumePoint.snapshot(), sink);
         alpha.change(3);
         pool.runAll();
-        sink.room = 100;
-        subscription.ready();
+        sink.capacity = 100;
+        subscription.onReady();
         pool.runAll();
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly(
                         "snapshot at 7: 3 nodes, part",
                         "snapshot at 7: 3 nodes, part",
@@ -184,110 +201,122 @@ class FeedTest {
     }
 
     @Test
-    void w1_whoseCursorFellOutOfTheHistory_isToldToResync_andGoesOnFromThere() {
+    void w1_aWatcherBehindTheHistory_resyncs_andThenContinues() {
         RecordingSink sink = new RecordingSink();
         Subscription subscription = watch(ResumePoint.snapshot(), sink);
         alpha.change(2);
         pool.runAll();
-        sink.room = 0;
-        alpha.change(HELD + 1);
+        sink.capacity = 0;
+        alpha.change(MAX_ENTRIES + 1);
         pool.runAll();
-        sink.room = 100;
-        subscription.ready();
+        sink.capacity = 100;
+        subscription.onReady();
         pool.runAll();
         alpha.change(1);
         pool.runAll();
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly(
                         "snapshot at 0: 0 nodes, complete",
                         "changes to 2",
-                        "resync at 19: the changes after revision 2 are not held any more",
+                        "resync at 19: the changes after revision 2 have been compacted",
                         "snapshot at 19: 3 nodes, part",
                         "snapshot at 19: 3 nodes, part",
                         "snapshot at 19: 1 nodes, complete",
                         "changes to 20");
     }
 
-    /** Room for the fixed cost of four changes: bytes bound the history before its count does. */
+    /**
+     * The history is limited both in bytes and in number of changes. This test sets the byte limit to the size of four
+     * changes, so the byte limit is reached first.
+     */
     @Test
-    void w1_theHistory_isBoundedByItsSize_theOldestGoFirst() {
-        Feed small = new Feed(HELD, 4L * SMALL_CHANGE, namespace -> MOST, IDLE, pool, ticker::nanos);
-        HandWrittenNamespace beta = new HandWrittenNamespace(small);
+    void w1_theHistory_isBoundedBySize_andDropsTheOldestFirst() {
+        Feed small = new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+        FeedNamespaceFixture beta = new FeedNamespaceFixture(small);
         beta.change(10);
         for (long seen = 0; seen <= 10; seen++) {
             RecordingSink sink = new RecordingSink();
             Subscription subscription = small.subscribe(
-                    HandWrittenNamespace.NAME, ResumePoint.resume(seen, REGISTRY, beta.revision(), REGISTRY), sink);
+                    FeedNamespaceFixture.NAME, ResumePoint.resume(seen, REGISTRY, beta.revision(), REGISTRY), sink);
             subscription.wake();
             pool.runAll();
             if (seen < 6) {
-                assertThat(sink.words.get(0)).startsWith("resync at 10");
+                assertThat(sink.messages.get(0)).startsWith("resync at 10");
             } else {
                 assertThat(sink.revisions).isEqualTo(range(seen, 10));
             }
-            subscription.end();
+            subscription.stop();
         }
     }
 
-    /** One change may be larger than all that is held: then nothing is, and whoever lacks it resyncs. */
+    /**
+     * If a single change exceeds the history's byte limit, the history becomes empty. Every watcher that has not
+     * received that change must then resync.
+     */
     @Test
-    void w1_aChangeLargerThanTheHistory_isNotHeld_andNobodySkipsIt() {
-        Feed tiny = new Feed(HELD, 1, namespace -> MOST, IDLE, pool, ticker::nanos);
-        HandWrittenNamespace beta = new HandWrittenNamespace(tiny);
+    void w1_aChangeLargerThanTheHistory_causesAResync() {
+        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+        FeedNamespaceFixture beta = new FeedNamespaceFixture(tiny);
         RecordingSink sink = new RecordingSink();
-        tiny.subscribe(HandWrittenNamespace.NAME, ResumePoint.snapshot(), sink).wake();
+        tiny.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink).wake();
         pool.runAll();
         beta.change(1);
         pool.runAll();
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly(
                         "snapshot at 0: 0 nodes, complete",
-                        "resync at 1: the changes after revision 0 are not held any more",
+                        "resync at 1: the changes after revision 0 have been compacted",
                         "snapshot at 1: 1 nodes, complete");
     }
 
-    /** Else it would keep a state that nobody else has, for as long as its client likes. */
+    /**
+     * Verifies that a client that stops reading in the middle of a snapshot cannot keep an outdated namespace state in
+     * memory indefinitely.
+     */
     @Test
-    void w2_whoStallsInASnapshot_keepsNoStateThatTheHistoryHasMovedPast() {
+    void w2_aStalledSnapshot_isReleased_onceTheHistoryMovesPastIt() {
         alpha.change(7);
         RecordingSink sink = new RecordingSink();
-        sink.room = 1;
+        sink.capacity = 1;
         Subscription subscription = watch(ResumePoint.snapshot(), sink);
-        assertThat(subscription.holdsState()).isTrue();
-        alpha.change(HELD);
+        assertThat(subscription.holdsSnapshot()).isTrue();
+        alpha.change(MAX_ENTRIES);
         pool.runAll();
-        assertThat(subscription.holdsState()).isTrue();
+        assertThat(subscription.holdsSnapshot()).isTrue();
         alpha.change(1);
         pool.runAll();
-        assertThat(subscription.holdsState()).isFalse();
-        sink.room = 100;
-        subscription.ready();
+        assertThat(subscription.holdsSnapshot()).isFalse();
+        sink.capacity = 100;
+        subscription.onReady();
         pool.runAll();
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly(
                         "snapshot at 7: 3 nodes, part",
-                        "resync at 24: the changes after revision 7 are not held any more",
+                        "resync at 24: the changes after revision 7 have been compacted",
                         "snapshot at 24: 3 nodes, part",
                         "snapshot at 24: 3 nodes, part",
                         "snapshot at 24: 1 nodes, complete");
     }
 
     @Test
-    void w1_revisionsThatTheFeedWasNotToldOf_areNotSkippedSilently() {
+    void w1_aGapInTheCommittedRevisions_causesAResync() {
         alpha.change(2);
         RecordingSink sink = watch(after(2));
-        alpha.lose().change(1);
+        alpha.skipRevision().change(1);
         pool.runAll();
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly(
                         "progress to 2",
-                        "resync at 4: the changes after revision 2 are not held any more",
+                        "resync at 4: the changes after revision 2 have been compacted",
                         "snapshot at 4: 3 nodes, complete");
     }
 
-    /** B5 reads them: each message states the epoch of its own last revision, not of what came later. */
+    /**
+     * Clients register again when they see a higher epoch (B5). Each message must therefore carry the epoch of the last
+     * change in that message, even if the epoch has increased since that change.
+     */
     @Test
-    void w1_epochs_areThoseOfTheirRevision_alsoInsideABatch() {
+    void w1_eachMessage_carriesTheEpochOfItsRevision_evenWithinABatch() {
         RecordingSink sink = watch(ResumePoint.snapshot());
         alpha.node(1)
                 .node(2)
@@ -300,163 +329,172 @@ class FeedTest {
                 .node(1)
                 .commit();
         pool.runAll();
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly("snapshot at 0: 0 nodes, complete", "changes to 4", "changes to 8", "changes to 9");
         assertThat(sink.epochs).containsExactly(1L, 1L, 2L, 2L);
     }
 
     @Test
-    void w2_whoIsNotReady_isSentNothing_andQueuesNothing() {
+    void w2_aWatcherThatIsNotReady_isSentNothing_andQueuesNothing() {
         RecordingSink slow = new RecordingSink();
         watch(ResumePoint.snapshot(), slow);
-        slow.room = 0;
+        slow.capacity = 0;
         RecordingSink quick = watch(ResumePoint.snapshot());
         for (int i = 0; i < 1000; i++) {
             alpha.change(1);
-            assertThat(pool.waiting()).isEqualTo(1);
+            assertThat(pool.pendingTasks()).isEqualTo(1);
             pool.runAll();
         }
-        assertThat(slow.words).hasSize(1);
+        assertThat(slow.messages).hasSize(1);
         assertThat(quick.revisions).isEqualTo(range(0, 1000));
     }
 
     @Test
-    void w2_theWriter_leavesOneTaskForThePool_howeverManyWatchAndHoweverMuchChanges() {
+    void w2_theWriter_submitsOneTask_regardlessOfWatchersAndChanges() {
         List<RecordingSink> sinks =
                 List.of(watch(ResumePoint.snapshot()), watch(ResumePoint.snapshot()), watch(ResumePoint.snapshot()));
         alpha.change(10);
-        assertThat(pool.waiting()).isEqualTo(1);
-        assertThat(sinks).allSatisfy(sink -> assertThat(sink.words).hasSize(1));
+        assertThat(pool.pendingTasks()).isEqualTo(1);
+        assertThat(sinks).allSatisfy(sink -> assertThat(sink.messages).hasSize(1));
         pool.runAll();
         assertThat(sinks).allSatisfy(sink -> assertThat(sink.revisions).isEqualTo(range(0, 10)));
     }
 
-    /** More than one of the pool's tasks serves. */
+    /** Uses so many watchers that the work of sending to them is split across several thread pool tasks. */
     @Test
-    void w1_manyWatchers_allHearOfAChange() {
-        Feed wide = new Feed(HELD, HELD_BYTES, namespace -> 1_000, IDLE, pool, ticker::nanos);
-        HandWrittenNamespace beta = new HandWrittenNamespace(wide);
-        List<RecordingSink> sinks = watchers(wide, 100);
+    void w1_manyWatchers_allReceiveAChange() {
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker::nanos);
+        FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
+        List<RecordingSink> sinks = watchers(largeFeed, 100);
         beta.change(1);
         pool.runAll();
         assertThat(sinks).allSatisfy(sink -> assertThat(sink.revisions).containsExactly(1L));
     }
 
     @Test
-    void aStreamThatCannotEvenBeEnded_leavesTheOthersServed() {
-        Feed wide = new Feed(HELD, HELD_BYTES, namespace -> 1_000, IDLE, pool, ticker::nanos);
-        HandWrittenNamespace beta = new HandWrittenNamespace(wide);
-        List<RecordingSink> sinks = watchers(wide, 20);
+    void aStreamThatFailsToClose_doesNotAffectOtherWatchers() {
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker::nanos);
+        FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
+        List<RecordingSink> sinks = watchers(largeFeed, 20);
         RecordingSink broken = sinks.get(0);
-        broken.failure = new StackOverflowError("in a test");
+        broken.failure = new StackOverflowError("simulated failure");
         broken.isClosed = true;
         beta.change(1);
         pool.runAll();
-        assertThat(broken.words).hasSize(1);
+        assertThat(broken.messages).hasSize(1);
         assertThat(sinks.subList(1, sinks.size()))
                 .allSatisfy(sink -> assertThat(sink.revisions).containsExactly(1L));
     }
 
-    private List<RecordingSink> watchers(Feed of, int count) {
+    private List<RecordingSink> watchers(Feed target, int count) {
         List<RecordingSink> sinks =
                 Stream.generate(RecordingSink::new).limit(count).toList();
-        sinks.forEach(sink -> of.subscribe(HandWrittenNamespace.NAME, ResumePoint.snapshot(), sink)
+        sinks.forEach(sink -> target.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink)
                 .wake());
         pool.runAll();
         return sinks;
     }
 
     @Test
-    void idleWatchers_hearOfProgress_onceAnIdleSpan() {
+    void idleWatchers_receiveProgress_oncePerInterval() {
         RecordingSink sink = watch(ResumePoint.snapshot());
         for (int seconds = 1; seconds <= 45; seconds++) {
             ticker.advance(Duration.ofSeconds(1));
-            feed.markProgress();
+            feed.notifyProgress();
             pool.runAll();
         }
-        assertThat(sink.words)
+        assertThat(sink.messages)
                 .containsExactly("snapshot at 0: 0 nodes, complete", "progress to 0", "progress to 0", "progress to 0");
     }
 
     @Test
-    void oneWatcherTooMany_isRefused_untilAnotherHasGone() {
+    void aWatcherOverTheQuota_isRefused_untilAnotherStops() {
         Subscription first = watch(ResumePoint.snapshot(), new RecordingSink());
         watch(ResumePoint.snapshot());
         watch(ResumePoint.snapshot());
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.TOO_MANY_WATCHERS));
-        assertThat(feed.watchers(HandWrittenNamespace.NAME)).isEqualTo(3);
-        first.end();
-        assertThat(feed.watchers(HandWrittenNamespace.NAME)).isEqualTo(2);
-        assertThat(watch(ResumePoint.snapshot()).words).hasSize(1);
+        assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isEqualTo(3);
+        first.stop();
+        assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isEqualTo(2);
+        assertThat(watch(ResumePoint.snapshot()).messages).hasSize(1);
     }
 
-    /** At a standby, a subscription begins when the revision after which it resumes has come. */
+    /**
+     * A standby gateway creates a subscription only after catching up to the revision that the watcher requested. The
+     * client can therefore cancel the call before the subscription exists.
+     */
     @Test
-    void whoLeavesBeforeItsSubscriptionBegins_takesNobodysPlace() {
-        LateSubscription left = new LateSubscription();
-        left.end();
-        left.begin(feed.subscribe(HandWrittenNamespace.NAME, ResumePoint.snapshot(), new RecordingSink()));
-        assertThat(feed.watchers(HandWrittenNamespace.NAME)).isZero();
+    void aCallCanceledBeforeItsSubscriptionStarts_holdsNoQuota() {
+        DeferredSubscription canceled = new DeferredSubscription();
+        canceled.cancel();
+        canceled.attach(feed.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), new RecordingSink()));
+        assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isZero();
     }
 
-    /** A real stream is not ready after each message, and reports that it is ready when the message has left. */
+    /**
+     * A real stream invokes its ready callback after every message. Verifies that the callback schedules no task if
+     * there is nothing to send.
+     */
     @Test
-    void aSinkThatBecomesReady_costsATask_onlyIfAMessageWaits() {
+    void aReadyCallback_schedulesATask_onlyIfAMessageIsWaiting() {
         RecordingSink sink = new RecordingSink();
-        sink.room = 1;
+        sink.capacity = 1;
         Subscription subscription = watch(ResumePoint.snapshot(), sink);
-        subscription.ready();
-        assertThat(pool.waiting()).isZero();
+        subscription.onReady();
+        assertThat(pool.pendingTasks()).isZero();
 
         alpha.change(1);
         pool.runAll();
-        sink.room = 1;
-        subscription.ready();
+        sink.capacity = 1;
+        subscription.onReady();
         pool.runAll();
         assertThat(sink.revisions).containsExactly(1L);
 
-        subscription.ready();
-        assertThat(pool.waiting()).isZero();
+        subscription.onReady();
+        assertThat(pool.pendingTasks()).isZero();
     }
 
     @Test
-    void whoHasGone_isSentNothingMore() {
+    void aStoppedWatcher_receivesNoMoreMessages() {
         RecordingSink sink = new RecordingSink();
         Subscription subscription = watch(ResumePoint.snapshot(), sink);
-        subscription.end();
+        subscription.stop();
         alpha.change(1);
         subscription.wake();
         pool.runAll();
-        assertThat(sink.words).hasSize(1);
+        assertThat(sink.messages).hasSize(1);
     }
 
-    /** W1: a watcher who stays on a history that nobody writes any more would hear nothing for ever. */
+    /**
+     * Removing a namespace discards its history. The namespace's watch streams must be closed, because they would never
+     * receive another change, even if the namespace were added again (W1).
+     */
     @Test
-    void w1_aNamespaceThatIsServedNoMore_endsItsStreams_andServedAgain_takesOthers() {
+    void w1_aRemovedNamespace_closesItsStreams_andAcceptsWatchersWhenAddedAgain() {
         RecordingSink sink = watch(ResumePoint.snapshot());
-        feed.end(HandWrittenNamespace.NAME);
+        feed.end(FeedNamespaceFixture.NAME);
         pool.runAll();
-        assertThat(sink.words).endsWith("refused CREDENTIAL_WITHDRAWN");
-        assertThat(feed.watchers(HandWrittenNamespace.NAME)).isZero();
+        assertThat(sink.messages).endsWith("refused CREDENTIAL_REVOKED");
+        assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isZero();
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.NOT_PERMITTED));
-        HandWrittenNamespace again = new HandWrittenNamespace(feed);
-        assertThat(again.revision()).isZero();
-        assertThat(watch(ResumePoint.snapshot()).words).hasSize(1);
+        FeedNamespaceFixture recreated = new FeedNamespaceFixture(feed);
+        assertThat(recreated.revision()).isZero();
+        assertThat(watch(ResumePoint.snapshot()).messages).hasSize(1);
     }
 
     @Test
-    void closing_endsTheStreams_once_andTakesNoMore() {
+    void close_closesEachStreamOnce_andRefusesNewWatchers() {
         RecordingSink sink = new RecordingSink();
         Subscription subscription = watch(ResumePoint.snapshot(), sink);
         feed.close();
         pool.runAll();
         subscription.wake();
         pool.runAll();
-        assertThat(sink.words).containsExactly("snapshot at 0: 0 nodes, complete", "refused SHUTTING_DOWN");
+        assertThat(sink.messages).containsExactly("snapshot at 0: 0 nodes, complete", "refused SHUTTING_DOWN");
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.SHUTTING_DOWN));

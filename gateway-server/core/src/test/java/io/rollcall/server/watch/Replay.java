@@ -14,11 +14,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A watcher that takes the contract at its word: it applies each message, and fails the test on a gap, a duplicate, an
- * epoch that goes back or a message out of place. Without {@code last_seen}, which is no part of the revision.
+ * Rebuilds a namespace's state from watch messages and verifies the watch contract (W1). Fails the test on a gap, a
+ * duplicate, a decreasing epoch or an unexpected message. Ignores {@code last_seen}, which can change without a new
+ * revision.
  */
 public final class Replay {
-    private final boolean remembers;
+    private final boolean recordsChanges;
     private final List<WatchChange> applied = new ArrayList<>();
     private final SortedMap<Integer, NodeInfo> parts = new TreeMap<>();
     private SortedMap<Integer, NodeInfo> nodes = new TreeMap<>();
@@ -36,12 +37,15 @@ public final class Replay {
         this(true);
     }
 
-    /** @param remembers whether it keeps each change that it applied */
-    Replay(boolean remembers) {
-        this.remembers = remembers;
+    /** @param recordsChanges whether to record every applied change */
+    Replay(boolean recordsChanges) {
+        this.recordsChanges = recordsChanges;
     }
 
-    /** What to ask for now: the rest, or everything. */
+    /**
+     * Returns a watch request that resumes after the current revision. If there is no state yet, returns a request for
+     * a snapshot.
+     */
     public WatchNodesRequest request() {
         awaitsSnapshot = revision < 0;
         parts.clear();
@@ -54,7 +58,7 @@ public final class Replay {
                         .build();
     }
 
-    public synchronized void take(WatchNodesResponse message) {
+    public synchronized void accept(WatchNodesResponse message) {
         assertThat(message.getEpoch()).as("epoch").isGreaterThanOrEqualTo(epoch);
         epoch = message.getEpoch();
         switch (message.getEventCase()) {
@@ -63,13 +67,14 @@ public final class Replay {
                 awaitsSnapshot = true;
                 resyncs++;
             }
-            case SNAPSHOT -> part(message);
+            case SNAPSHOT -> applySnapshotPart(message);
             case CHANGES -> {
-                assertThat(awaitsSnapshot).as("a snapshot is due").isFalse();
+                assertThat(awaitsSnapshot).as("waiting for a snapshot").isFalse();
                 message.getChanges().getChangesList().forEach(this::apply);
             }
-            case PROGRESS -> assertThat(awaitsSnapshot).as("a snapshot is due").isFalse();
-            case EVENT_NOT_SET -> throw new AssertionError("an empty message");
+            case PROGRESS ->
+                assertThat(awaitsSnapshot).as("waiting for a snapshot").isFalse();
+            case EVENT_NOT_SET -> throw new AssertionError("the watch message contains no event");
         }
         if (!awaitsSnapshot) {
             assertThat(message.getRevision()).isEqualTo(revision);
@@ -79,9 +84,10 @@ public final class Replay {
         assertThat(branch).as("branch").isNotZero();
     }
 
-    private void part(WatchNodesResponse message) {
+    private void applySnapshotPart(WatchNodesResponse message) {
         assertThat(awaitsSnapshot).as("a snapshot was announced").isTrue();
-        message.getSnapshot().getNodesList().forEach(node -> assertThat(parts.put(node.getNodeId(), timeless(node)))
+        message.getSnapshot().getNodesList().forEach(node -> assertThat(
+                        parts.put(node.getNodeId(), withoutLastSeen(node)))
                 .isNull());
         if (message.getSnapshot().getComplete()) {
             nodes = new TreeMap<>(parts);
@@ -95,29 +101,33 @@ public final class Replay {
     }
 
     private void apply(WatchChange change) {
-        assertThat(change.getRevision()).as("neither gap nor duplicate").isEqualTo(revision + 1);
+        assertThat(change.getRevision())
+                .as("next revision, without a gap or duplicate")
+                .isEqualTo(revision + 1);
         revision = change.getRevision();
-        if (remembers) {
-            applied.add(timeless(change));
+        if (recordsChanges) {
+            applied.add(withoutLastSeen(change));
         }
         switch (change.getChangeCase()) {
-            case NODE -> nodes.put(change.getNode().getNodeId(), timeless(change.getNode()));
-            case GONE ->
-                assertThat(nodes.remove(change.getGone())).as("it was there").isNotNull();
+            case NODE -> nodes.put(change.getNode().getNodeId(), withoutLastSeen(change.getNode()));
+            case REMOVED_NODE_ID ->
+                assertThat(nodes.remove(change.getRemovedNodeId()))
+                        .as("the removed node was listed")
+                        .isNotNull();
             case LEADER -> leader = change.getLeader();
             case BOOTSTRAP -> bootstrap = change.getBootstrap();
-            case CHANGE_NOT_SET -> throw new AssertionError("an empty change");
+            case CHANGE_NOT_SET -> throw new AssertionError("the watch change has no content");
         }
     }
 
-    /** The change without what is no part of its revision. */
-    public static WatchChange timeless(WatchChange change) {
+    /** Returns the change with {@code last_seen} cleared. */
+    public static WatchChange withoutLastSeen(WatchChange change) {
         return change.hasNode()
-                ? change.toBuilder().setNode(timeless(change.getNode())).build()
+                ? change.toBuilder().setNode(withoutLastSeen(change.getNode())).build()
                 : change;
     }
 
-    static NodeInfo timeless(NodeInfo node) {
+    static NodeInfo withoutLastSeen(NodeInfo node) {
         return node.toBuilder().clearLastSeen().build();
     }
 
@@ -125,12 +135,12 @@ public final class Replay {
         return revision;
     }
 
-    /** All changes applied, in that order. */
+    /** Returns all applied changes in order. */
     public synchronized List<WatchChange> applied() {
         return List.copyOf(applied);
     }
 
-    /** All that it has a view of. */
+    /** Returns the rebuilt state: revision, nodes, leader and bootstrap state. */
     public synchronized List<Object> view() {
         return List.of(revision, List.copyOf(nodes.values()), leader, bootstrap);
     }

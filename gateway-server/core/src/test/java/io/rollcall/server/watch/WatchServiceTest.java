@@ -15,123 +15,134 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What W1 and W2 promise, with a real registry, real sockets and watchers that are cut off or do not read. */
+/**
+ * Tests ordered delivery (W1) and bounded memory (W2) with a real registry and real sockets, using watchers that
+ * disconnect or stop reading.
+ */
 @Timeout(300)
 class WatchServiceTest {
-    private static final int CUTS = 100;
+    private static final int DISCONNECTS = 100;
     private static final int NODES = 20;
 
-    /** Nodes come, go, come back and lead, until told to stop. */
-    private static CompletableFuture<Void> churn(WatchGate gate, AtomicBoolean stop) {
+    /** Randomly registers and removes nodes and reports leaders, until the stop flag is set. */
+    private static CompletableFuture<Void> churn(WatchTestServer server, AtomicBoolean stop) {
         return CompletableFuture.runAsync(() -> {
             Random random = new Random(7);
             for (long entry = 1; !stop.get(); entry++) {
                 int node = 1 + random.nextInt(NODES);
                 switch (random.nextInt(4)) {
-                    case 0 -> Registrations.remove(gate.namespace(), node);
-                    case 1 -> Registrations.report(gate.namespace(), node, 0, entry);
-                    default -> Registrations.register(gate.namespace(), node, random.nextInt(2) * entry);
+                    case 0 -> Registrations.remove(server.namespace(), node);
+                    case 1 -> Registrations.report(server.namespace(), node, 0, entry);
+                    default -> Registrations.register(server.namespace(), node, random.nextInt(2) * entry);
                 }
             }
         });
     }
 
-    /** Cuts the replay's stream off after a few messages, again and again, while everything moves. */
-    private static void cutAndResume(WatchGate gate, Replay replay) throws Exception {
+    /**
+     * Repeatedly opens a watch stream that feeds {@code replay}, cancels the stream after a few messages, and resumes
+     * on a new stream. The namespace keeps changing in the meantime.
+     */
+    private static void disconnectAndResume(WatchTestServer server, Replay replay) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
-        Channel channel = gate.channel();
-        new Follower(channel, replay, 1).awaitFed().cut();
-        CompletableFuture<Void> churn = churn(gate, stop);
+        Channel channel = server.channel();
+        new TestWatchClient(channel, replay, 1).awaitInitialMessages().cancel();
+        CompletableFuture<Void> churn = churn(server, stop);
         Random random = new Random(8);
         try {
-            for (int cut = 1; cut <= CUTS; cut++) {
-                new Follower(channel, replay, 1 + random.nextInt(20)).awaitFed().cut();
+            for (int i = 1; i <= DISCONNECTS; i++) {
+                new TestWatchClient(channel, replay, 1 + random.nextInt(20))
+                        .awaitInitialMessages()
+                        .cancel();
             }
         } finally {
             stop.set(true);
             churn.join();
         }
-        Follower last = new Follower(channel, replay, Integer.MAX_VALUE);
-        await().until(() -> replay.revision() == gate.namespace().state().revision());
-        last.cut();
+        TestWatchClient last = new TestWatchClient(channel, replay, Integer.MAX_VALUE);
+        await().until(() -> replay.revision() == server.namespace().state().revision());
+        last.cancel();
     }
 
     @Test
-    void w1_aWatcherCutOffAHundredTimes_hasAppliedExactlyTheHistory() throws Exception {
-        try (WatchGate gate = new WatchGate(1 << 20)) {
+    void w1_aWatcherDisconnectedAHundredTimes_appliesExactlyTheHistory() throws Exception {
+        try (WatchTestServer server = new WatchTestServer(1 << 20)) {
             Replay replay = new Replay();
-            cutAndResume(gate, replay);
-            assertThat(replay.applied().equals(gate.history()))
-                    .as("the history, in order, each change once")
+            disconnectAndResume(server, replay);
+            assertThat(replay.applied().equals(server.history()))
+                    .as("the watcher applied every change exactly once, in order")
                     .isTrue();
-            assertThat(replay.view()).isEqualTo(gate.view());
+            assertThat(replay.view()).isEqualTo(server.view());
             assertThat(replay.snapshots()).isEqualTo(1);
             System.out.printf(
-                    "W1: %d changes through %d cuts%n", replay.applied().size(), CUTS);
+                    "W1: %d changes across %d disconnects%n", replay.applied().size(), DISCONNECTS);
         }
     }
 
     @Test
-    void w1_aWatcherOfAShortHistory_isToldToResync_andEndsWithTheSameView() throws Exception {
-        try (WatchGate gate = new WatchGate(4)) {
+    void w1_aWatcherOfAShortHistory_resyncs_andReachesTheSameState() throws Exception {
+        try (WatchTestServer server = new WatchTestServer(4)) {
             Replay replay = new Replay();
-            cutAndResume(gate, replay);
+            disconnectAndResume(server, replay);
             assertThat(replay.resyncs()).isPositive();
-            assertThat(replay.view()).isEqualTo(gate.view());
-            System.out.printf("W1: %d resyncs in %d cuts%n", replay.resyncs(), CUTS);
+            assertThat(replay.view()).isEqualTo(server.view());
+            System.out.printf("W1: %d resyncs across %d disconnects%n", replay.resyncs(), DISCONNECTS);
         }
     }
 
     @Test
-    void w2_watchersThatDoNotRead_costBoundedMemory_andDelayNobody() throws Exception {
+    void w2_stalledWatchers_useBoundedMemory_andDoNotDelayOthers() throws Exception {
         int stalled = 8;
         int quick = 3;
         int changes = Boolean.getBoolean("rollcall.all") ? 20_000 : 5_000;
-        try (WatchGate gate = new WatchGate(1024)) {
-            Registrations.register(gate.namespace(), 1, 1);
+        try (WatchTestServer server = new WatchTestServer(1024)) {
+            Registrations.register(server.namespace(), 1, 1);
             List<Replay> stalledReplays = new ArrayList<>();
-            List<Follower> stalledFollowers = new ArrayList<>();
+            List<TestWatchClient> stalledClients = new ArrayList<>();
             for (int i = 0; i < stalled; i++) {
                 Replay replay = new Replay(false);
                 stalledReplays.add(replay);
-                stalledFollowers.add(new Follower(gate.channel(), replay, 1).awaitFed());
+                stalledClients.add(new TestWatchClient(server.channel(), replay, 1).awaitInitialMessages());
             }
             List<Replay> quickReplays = new ArrayList<>();
             for (int i = 0; i < quick; i++) {
                 Replay replay = new Replay(false);
                 quickReplays.add(replay);
-                new Follower(gate.channel(), replay, 1).awaitFed().readOn();
+                new TestWatchClient(server.channel(), replay, 1)
+                        .awaitInitialMessages()
+                        .resumeReading();
             }
             long before = usedHeap();
             for (int i = 1; i <= changes; i++) {
                 int node = 1 + i % NODES;
-                Registrations.register(gate.namespace(), node, i + 1, Map.of("load", "x".repeat(1000)));
+                Registrations.register(server.namespace(), node, i + 1, Map.of("load", "x".repeat(1000)));
                 if (i % 500 == 0) {
-                    awaitAll(quickReplays, gate);
+                    awaitAll(quickReplays, server);
                 }
             }
             assertThat(quickReplays)
                     .allSatisfy(replay -> assertThat(replay.resyncs()).isZero());
             long after = usedHeap();
-            List<Long> sent = gate.sentBytes();
+            List<Long> sent = server.sentBytes();
             System.out.printf(
-                    "W2: %d changes; bytes sent to each that does not read %s, to each that does %s; heap %+d KiB%n",
+                    "W2: %d changes; bytes sent to stalled watchers %s, to reading watchers %s; heap %+d KiB%n",
                     changes, sent.subList(0, stalled), sent.subList(stalled, stalled + quick), (after - before) >> 10);
-            // Its flow-control window, which the transport grants, and one message beyond what makes it not ready.
+            // Once a watcher stops reading, the gateway sends it at most one HTTP/2 flow-control window of data (1
+            // MiB), and queues one more message.
             assertThat(sent.subList(0, stalled))
                     .allSatisfy(bytes -> assertThat(bytes).isLessThan((1 << 20) + (256 << 10)));
 
-            stalledFollowers.forEach(Follower::readOn);
-            awaitAll(stalledReplays, gate);
+            stalledClients.forEach(TestWatchClient::resumeReading);
+            awaitAll(stalledReplays, server);
             assertThat(stalledReplays).allSatisfy(replay -> {
                 assertThat(replay.resyncs()).isEqualTo(1);
-                assertThat(replay.view()).isEqualTo(gate.view());
+                assertThat(replay.view()).isEqualTo(server.view());
             });
         }
     }
 
-    private static void awaitAll(List<Replay> replays, WatchGate gate) {
-        long revision = gate.namespace().state().revision();
+    private static void awaitAll(List<Replay> replays, WatchTestServer server) {
+        long revision = server.namespace().state().revision();
         await().pollInterval(Duration.ofMillis(5))
                 .until(() -> replays.stream().allMatch(replay -> replay.revision() == revision));
     }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
 import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.LostBranches;
+import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.grpc.EncodedReply;
@@ -33,15 +33,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The stream of the one watcher that may be there, with a pool and a client that the test drives by hand. */
+/**
+ * Tests a single watch stream in a namespace that allows only one watcher. The test controls the executor and the
+ * client.
+ */
 class WatchStreamTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final int SMALL_MESSAGE = 2 << 10;
     private static final int FULL_MESSAGE = 16 << 10;
-    /** What a message holds beside its entries. */
-    private static final int OTHERS = 128;
+    /** An upper bound for the size of a watch message, excluding the nodes or changes that it carries. */
+    private static final int OVERHEAD_BYTES = 128;
 
-    private final HandPool pool = new HandPool();
+    private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private final Feed feed =
@@ -61,7 +64,7 @@ class WatchStreamTest {
         service = new WatchService(
                 registry,
                 feed,
-                new LostBranches(new Alarms(Clock.systemUTC(), subject -> {}), ticker::nanos),
+                new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), ticker::nanos),
                 leases,
                 Clock.systemUTC(),
                 ticker::nanos);
@@ -71,115 +74,120 @@ class WatchStreamTest {
     void close() {
         registry.close();
         assertThat(client.isCompleted)
-                .as("a watcher's stream has no end of its own")
+                .as("a watch stream never completes normally")
                 .isFalse();
     }
 
     @Test
-    void w1_whoHasSeenAll_isToldSo_alsoOfAnEmptyNamespace() {
+    void w1_anUpToDateWatcher_getsProgress_evenInAnEmptyNamespace() {
         watch(after(0));
         assertThat(events()).containsExactly(EventCase.PROGRESS);
-        assertThat(client.answers.get(0).getRevision()).isZero();
+        assertThat(client.responses.get(0).getRevision()).isZero();
     }
 
     @Test
-    void aRevisionBelowZero_isRefused_andTakesNobodysPlace() {
+    void aNegativeRevision_isRefused_andHoldsNoQuota() {
         assertThatThrownBy(() -> watch(after(-1)))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.BAD_FIELD))
                 .hasMessage("after_revision: -1 (expected: 0 or more)");
-        watch(everything());
+        watch(fromSnapshot());
         assertThat(events()).containsExactly(EventCase.SNAPSHOT);
     }
 
     @Test
-    void w1_aRevisionOfALostBranch_isAnsweredByResyncAndSnapshot() {
+    void w1_aRevisionOfALostBranch_causesAResyncAndSnapshot() {
         register(1, "");
         register(2, "");
         watch(after(1).setBranch(branch() + 1));
         assertThat(events()).containsExactly(EventCase.RESYNC, EventCase.SNAPSHOT);
-        assertThat(client.answers.get(0).getResync().getReason())
-                .isEqualTo("revision 1 is not on the branch that was told");
+        assertThat(client.responses.get(0).getResync().getReason())
+                .isEqualTo(
+                        "revision 1 is not in this registry's history; the store may have been restored to an earlier state");
     }
 
     @Test
-    void w1_branchesOfAnotherRegistry_sayNothing() {
+    void w1_theBranchOfAnotherRegistry_isIgnored() {
         register(1, "");
         watch(after(1).setRegistryId("another").setBranch(branch()));
-        assertThat(client.answers.get(0).getResync().getReason()).isEqualTo("the registry is another one since");
+        assertThat(client.responses.get(0).getResync().getReason())
+                .isEqualTo("the request's registry_id does not match the current registry");
     }
 
     @Test
     void w1_eachMessage_namesTheBranchOfItsRevision_forResuming() {
-        watch(everything());
+        watch(fromSnapshot());
         register(1, "");
         pool.runAll();
         assertThat(events()).containsExactly(EventCase.SNAPSHOT, EventCase.CHANGES);
-        assertThat(client.answers).allSatisfy(answer -> {
-            assertThat(answer.getBranch()).isEqualTo(branch());
-            assertThat(answer.getRegistryId()).isEqualTo(registry.id());
+        assertThat(client.responses).allSatisfy(response -> {
+            assertThat(response.getBranch()).isEqualTo(branch());
+            assertThat(response.getRegistryId()).isEqualTo(registry.id());
         });
     }
 
     @Test
-    void whoLeaves_makesRoom_howeverTheStreamEnds() {
+    void aCanceledOrClosedStream_releasesItsQuota() {
         for (Runnable end : List.<Runnable>of(client::cancel, client::close)) {
-            watch(everything());
-            assertThatThrownBy(() -> watch(everything())).isInstanceOfSatisfying(RefusedException.class, refused -> {
+            watch(fromSnapshot());
+            assertThatThrownBy(() -> watch(fromSnapshot())).isInstanceOfSatisfying(RefusedException.class, refused -> {
                 assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MANY_WATCHERS);
                 assertThat(refused.retryAfter()).isPositive();
             });
             end.run();
         }
-        watch(everything());
+        watch(fromSnapshot());
     }
 
     @Test
     void w2_aClientThatDoesNotRead_isSentNothing_untilItDoes() {
-        watch(everything());
+        watch(fromSnapshot());
         client.isReading = false;
         register(1, "");
         pool.runAll();
-        assertThat(client.answers).hasSize(1);
-        client.readAgain();
+        assertThat(client.responses).hasSize(1);
+        client.resumeReading();
         pool.runAll();
         assertThat(events()).containsExactly(EventCase.SNAPSHOT, EventCase.CHANGES);
     }
 
-    /** A watcher that does not read costs little: what it is sent first is small, and nothing is sent after it. */
+    /**
+     * The first message on a stream is smaller than the later ones, so that a watcher that never reads ties up little
+     * of the gateway's memory.
+     */
     @Test
-    void w2_messagesAreBounded_theFirstMoreThanTheOthers() {
+    void w2_messagesAreBounded_andTheFirstIsSmaller() {
         for (int node = 1; node <= 40; node++) {
             register(node, "x".repeat(900));
         }
-        for (WatchNodesRequest.Builder request : List.of(everything(), after(0))) {
-            client.answers.clear();
+        for (WatchNodesRequest.Builder request : List.of(fromSnapshot(), after(0))) {
+            client.responses.clear();
             watch(request);
-            List<Integer> sizes = client.answers.stream()
+            List<Integer> sizes = client.responses.stream()
                     .map(WatchNodesResponse::getSerializedSize)
                     .toList();
-            assertThat(sizes.get(0)).isBetween(SMALL_MESSAGE / 2, SMALL_MESSAGE + OTHERS);
-            assertThat(sizes.get(1)).isBetween(FULL_MESSAGE - SMALL_MESSAGE, FULL_MESSAGE + OTHERS);
+            assertThat(sizes.get(0)).isBetween(SMALL_MESSAGE / 2, SMALL_MESSAGE + OVERHEAD_BYTES);
+            assertThat(sizes.get(1)).isBetween(FULL_MESSAGE - SMALL_MESSAGE, FULL_MESSAGE + OVERHEAD_BYTES);
             assertThat(sizes).hasSizeGreaterThan(3).allSatisfy(size -> assertThat(size)
-                    .isLessThan(FULL_MESSAGE + OTHERS));
+                    .isLessThan(FULL_MESSAGE + OVERHEAD_BYTES));
             client.cancel();
         }
     }
 
     @Test
-    void w1_aChangeLargerThanAMessage_isSentAlone() {
+    void w1_anOversizedChange_isSentInItsOwnMessage() {
         register(1, "x".repeat(3_000));
         register(2, "");
         watch(after(0));
-        assertThat(client.answers.get(0).getRevision()).isEqualTo(1);
-        assertThat(client.answers.get(0).getSerializedSize()).isGreaterThan(SMALL_MESSAGE);
-        assertThat(client.answers.get(client.answers.size() - 1).getRevision())
+        assertThat(client.responses.get(0).getRevision()).isEqualTo(1);
+        assertThat(client.responses.get(0).getSerializedSize()).isGreaterThan(SMALL_MESSAGE);
+        assertThat(client.responses.get(client.responses.size() - 1).getRevision())
                 .isEqualTo(registry.of(ALPHA).state().revision());
     }
 
     @Test
-    void theGatewaysEnd_isToldAsTheReason() {
-        watch(everything());
+    void shutdown_closesTheStreamWithShuttingDown() {
+        watch(fromSnapshot());
         feed.close();
         pool.runAll();
         assertThat(client.failures)
@@ -188,7 +196,7 @@ class WatchStreamTest {
                         .isEqualTo(Refusal.SHUTTING_DOWN));
     }
 
-    private static WatchNodesRequest.Builder everything() {
+    private static WatchNodesRequest.Builder fromSnapshot() {
         return WatchNodesRequest.newBuilder();
     }
 
@@ -213,12 +221,12 @@ class WatchStreamTest {
     }
 
     private List<EventCase> events() {
-        return client.answers.stream().map(WatchNodesResponse::getEventCase).toList();
+        return client.responses.stream().map(WatchNodesResponse::getEventCase).toList();
     }
 
-    private static WatchNodesResponse parse(EncodedReply answer) {
+    private static WatchNodesResponse parse(EncodedReply response) {
         try {
-            return WatchNodesResponse.parseFrom(answer);
+            return WatchNodesResponse.parseFrom(response);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

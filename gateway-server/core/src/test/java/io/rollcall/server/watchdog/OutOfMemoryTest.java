@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which errors end the process, and how it goes about it. */
+/** Tests which errors cause the process to exit, and that nothing can prevent the exit. */
 class OutOfMemoryTest {
-    private static final String FROM_NIO =
+    private static final String NIO_MESSAGE =
             "Cannot reserve 4194304 bytes of direct buffer memory (allocated: 1, limit: 2)";
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final List<Integer> exits = new ArrayList<>();
 
-    private static final class FromNetty extends OutOfMemoryError {
+    private static final class NettyOutOfMemoryError extends OutOfMemoryError {
         private static final long serialVersionUID = 1;
 
-        FromNetty() {
+        NettyOutOfMemoryError() {
             super("failed to allocate 4194304 byte(s) of direct memory");
         }
     }
@@ -53,78 +53,76 @@ class OutOfMemoryTest {
                 "Requested array size exceeds VM limit",
                 "in a test"
             })
-    void anExhaustedHeap_endsTheProcess_whereverItShows(String message) {
-        OutOfMemory.endProcessIf(new OutOfMemoryError(message));
-        assertThat(OutOfMemory.endProcessOrRefuse(new OutOfMemoryError(message)))
-                .isFalse();
+    void heapExhaustion_exitsTheProcess_onAnyThread(String message) {
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError(message));
+        assertThat(OutOfMemory.exitOrRefuse(new OutOfMemoryError(message))).isFalse();
 
         assertThat(exits).containsExactly(3, 3);
         assertThat(err.toString(StandardCharsets.US_ASCII))
-                .startsWith("The gateway is out of memory and ends with exit code 3.");
+                .startsWith("The gateway is out of memory and is exiting with code 3.");
     }
 
     @Test
-    void aHeapErrorWithoutAMessage_endsTheProcess() {
-        OutOfMemory.endProcessIf(new OutOfMemoryError());
+    void anErrorWithoutAMessage_exitsTheProcess() {
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError());
         assertThat(exits).containsExactly(3);
     }
 
     @Test
-    void anErrorInsideOthers_isFound() {
-        OutOfMemory.endProcessIf(
+    void aWrappedError_isDetected() {
+        OutOfMemory.exitIfOutOfMemory(
                 new CompletionException(new IllegalStateException(new OutOfMemoryError("Java heap space"))));
         assertThat(exits).containsExactly(3);
     }
 
     @Test
-    void noMemoryOutsideTheHeap_costsTheCallAlone() {
+    void offHeapExhaustionInACall_failsOnlyThatCall() {
         for (OutOfMemoryError error : List.of(
-                new OutOfMemoryError(FROM_NIO),
-                new FromNetty(),
+                new OutOfMemoryError(NIO_MESSAGE),
+                new NettyOutOfMemoryError(),
                 new OutOfMemoryError(
                         "unable to create native thread: possibly out of memory or process/resource limits reached"))) {
-            assertThat(OutOfMemory.endProcessOrRefuse(error)).isTrue();
-            assertThat(OutOfMemory.endProcessOrRefuse(new CompletionException(error)))
-                    .isTrue();
+            assertThat(OutOfMemory.exitOrRefuse(error)).isTrue();
+            assertThat(OutOfMemory.exitOrRefuse(new CompletionException(error))).isTrue();
         }
         assertThat(exits).isEmpty();
     }
 
     @Test
-    void noMemoryOutsideTheHeap_endsTheProcess_inASharedThread() {
-        OutOfMemory.endProcessIf(new OutOfMemoryError(FROM_NIO));
-        OutOfMemory.endProcessIf(new FromNetty());
+    void offHeapExhaustionInASharedThread_exitsTheProcess() {
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError(NIO_MESSAGE));
+        OutOfMemory.exitIfOutOfMemory(new NettyOutOfMemoryError());
         assertThat(exits).containsExactly(3, 3);
     }
 
     @Test
-    void otherErrors_endNothing() {
+    void otherErrors_doNotExitTheProcess() {
         for (Throwable other : List.of(
                 new StackOverflowError(), new LinkageError("x"), new IOException("x"), new AssertionError("x"))) {
-            OutOfMemory.endProcessIf(other);
-            assertThat(OutOfMemory.endProcessOrRefuse(other)).isFalse();
+            OutOfMemory.exitIfOutOfMemory(other);
+            assertThat(OutOfMemory.exitOrRefuse(other)).isFalse();
         }
         assertThat(exits).isEmpty();
     }
 
     @Test
-    void wordsThatCannotBeWritten_doNotKeepTheProcess() {
+    void aFailedMessageWrite_doesNotPreventTheExit() {
         OutOfMemory.arm(new OutOfMemory(
                 new OutputStream() {
                     @Override
                     public void write(int b) throws IOException {
-                        throw new IOException("nobody reads");
+                        throw new IOException("Broken pipe");
                     }
                 },
                 exits::add));
-        OutOfMemory.endProcessIf(new OutOfMemoryError("Java heap space"));
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError("Java heap space"));
         assertThat(exits).contains(3);
     }
 
-    /** A pipe that nobody empties takes no words and does not return either. */
+    /** Simulates standard error being a full pipe, so that writing the exit message blocks. */
     @Test
-    void wordsThatHang_doNotKeepTheProcess() {
-        List<Integer> meanwhile = new ArrayList<>();
+    void aBlockedMessageWrite_doesNotPreventTheExit() {
+        List<Integer> exitsDuringWrite = new ArrayList<>();
         OutOfMemory.arm(new OutOfMemory(
                 new OutputStream() {
                     @Override
@@ -132,43 +130,45 @@ class OutOfMemoryTest {
 
                     @Override
                     public void write(byte[] bytes) {
-                        OutOfMemory.endIfLate(); // as the watchdog's next tick does
-                        meanwhile.addAll(exits);
+                        OutOfMemory.haltIfExitIsBlocked(); // simulates the watchdog's next periodic check
+                        exitsDuringWrite.addAll(exits);
                     }
                 },
                 exits::add));
-        OutOfMemory.endIfLate();
-        assertThat(exits).as("nothing has happened yet").isEmpty();
-        OutOfMemory.endProcessIf(new OutOfMemoryError("Java heap space"));
-        assertThat(meanwhile).containsExactly(3);
+        OutOfMemory.haltIfExitIsBlocked();
+        assertThat(exits).as("no exit before an error occurs").isEmpty();
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError("Java heap space"));
+        assertThat(exitsDuringWrite).containsExactly(3);
     }
 
     @Test
-    void inAProcessThatHasNotArmedIt_nothingEnds() {
+    void whenNotArmed_theProcessDoesNotExit() {
         OutOfMemory.arm(null);
-        OutOfMemory.endProcessIf(new OutOfMemoryError("Java heap space"));
-        assertThat(OutOfMemory.endProcessOrRefuse(new OutOfMemoryError("Java heap space")))
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError("Java heap space"));
+        assertThat(OutOfMemory.exitOrRefuse(new OutOfMemoryError("Java heap space")))
                 .isFalse();
         assertThat(exits).isEmpty();
     }
 
     @Test
-    void theWayToTheEnd_allocatesNothing() throws IOException {
+    void theExitPath_allocatesNothing() throws IOException {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        int[] last = {0};
-        try (FileOutputStream nowhere = new FileOutputStream("/dev/null")) {
-            OutOfMemory.arm(new OutOfMemory(nowhere, code -> last[0] = code));
+        int[] exitCode = {0};
+        try (FileOutputStream devNull = new FileOutputStream("/dev/null")) {
+            OutOfMemory.arm(new OutOfMemory(devNull, code -> exitCode[0] = code));
             OutOfMemoryError error = new OutOfMemoryError("Java heap space");
             IllegalStateException outer = new IllegalStateException(error);
             long used = 0;
-            for (int i = 0; i < 3; i++) { // the first time classes are loaded, here and by the bean
+            // Repeat the measurement and keep only the last result, because the first run allocates memory to load
+            // classes.
+            for (int i = 0; i < 3; i++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
-                OutOfMemory.endProcessIf(outer);
-                var unused = OutOfMemory.endProcessOrRefuse(error);
+                OutOfMemory.exitIfOutOfMemory(outer);
+                var unused = OutOfMemory.exitOrRefuse(error);
                 used = threads.getCurrentThreadAllocatedBytes() - before;
             }
             assertThat(used).isZero();
-            assertThat(last[0]).isEqualTo(3);
+            assertThat(exitCode[0]).isEqualTo(3);
         }
     }
 }

@@ -11,25 +11,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Timers and pools whose tasks fail. */
+/** Tests how shared timers and pools handle tasks that throw or hang. */
 @Timeout(90)
 class SharedThreadsTest {
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reports = new ArrayList<>();
     private final Watchdog watchdog =
-            new Watchdog(1, (culprit, how) -> told.add(culprit.name() + " " + how), Runnable::run, () -> {});
+            new Watchdog(1, (culprit, problem) -> reports.add(culprit.name() + " " + problem), Runnable::run, () -> {});
 
     @Test
-    void aTaskThatThrows_comesAgain() throws Exception {
-        AtomicInteger rounds = new AtomicInteger();
+    void aPeriodicTaskThatThrows_runsAgain() throws Exception {
+        AtomicInteger runs = new AtomicInteger();
         CountDownLatch third = new CountDownLatch(3);
         try (Closing<SharedTimer> timer = new Closing<>(new SharedTimer("timer"))) {
             var unused = timer.executor.scheduleWithFixedDelay(
                     () -> {
                         third.countDown();
-                        if (rounds.incrementAndGet() == 1) {
-                            throw new IllegalStateException("a defect");
+                        if (runs.incrementAndGet() == 1) {
+                            throw new IllegalStateException("injected failure");
                         }
-                        throw new StackOverflowError("a defect");
+                        throw new StackOverflowError("injected failure");
                     },
                     0,
                     1,
@@ -39,82 +39,85 @@ class SharedThreadsTest {
     }
 
     @Test
-    void aTaskThatIsExecutedOnce_leavesTheThreadAlive() throws Exception {
+    void aOneShotTaskThatThrows_leavesTheThreadAlive() throws Exception {
         SynchronousQueue<Thread> threads = new SynchronousQueue<>();
         try (Closing<SharedTimer> timer = new Closing<>(new SharedTimer("timer"))) {
             timer.executor.execute(() -> {
-                throw new LinkageError("a defect");
+                throw new LinkageError("injected failure");
             });
             timer.executor.execute(() -> put(threads, Thread.currentThread()));
-            assertThat(threads.take()).isEqualTo(timer.executor.checkIn().thread());
+            assertThat(threads.take()).isEqualTo(timer.executor.heartbeat().thread());
         }
     }
 
     @Test
-    void aTimersTask_thatHangs_isFound() throws Exception {
-        CountDownLatch hangs = new CountDownLatch(1);
-        CountDownLatch begun = new CountDownLatch(1);
+    void aHungTimerTask_isDetected() throws Exception {
+        CountDownLatch release = new CountDownLatch(1);
+        CountDownLatch started = new CountDownLatch(1);
         try (Closing<SharedTimer> timer = new Closing<>(new SharedTimer("timer"))) {
-            watchdog.watch(timer.executor.checkIn());
+            watchdog.watch(timer.executor.heartbeat());
             timer.executor.execute(() -> {
-                begun.countDown();
-                await(hangs);
+                started.countDown();
+                await(release);
             });
-            begun.await();
+            started.await();
             watchdog.tick();
             watchdog.tick();
-            assertThat(told).containsExactly("timer has not come round for 1 s");
-            hangs.countDown();
+            assertThat(reports).containsExactly("timer has made no progress for 1 s");
+            release.countDown();
         }
     }
 
     @Test
-    void aPoolsThread_isWatchedWhileItWorks() throws Exception {
-        CountDownLatch hangs = new CountDownLatch(1);
-        CountDownLatch begun = new CountDownLatch(1);
+    void aHungPoolTask_isDetected() throws Exception {
+        CountDownLatch release = new CountDownLatch(1);
+        CountDownLatch started = new CountDownLatch(1);
         SynchronousQueue<Thread> threads = new SynchronousQueue<>();
         try (Closing<SharedPool> pool = new Closing<>(new SharedPool("pool", 1, watchdog))) {
             pool.executor.execute(() -> put(threads, Thread.currentThread()));
             threads.take();
-            pool.executor.execute(begun::countDown);
-            begun.await();
-            pool.executor.submit(() -> {}).get(); // the one before has certainly been left behind
+            pool.executor.execute(started::countDown);
+            started.await();
+            pool.executor.submit(() -> {}).get(); // ensures that the previous task has completed
 
             CountDownLatch working = new CountDownLatch(1);
             pool.executor.execute(() -> {
                 working.countDown();
-                await(hangs);
+                await(release);
             });
             working.await();
             watchdog.tick();
             watchdog.tick();
-            assertThat(told).containsExactly("pool has not come round for 1 s");
-            hangs.countDown();
+            assertThat(reports).containsExactly("pool has made no progress for 1 s");
+            release.countDown();
         }
     }
 
     @Test
-    void aPoolsThread_thatRests_isNotMissed() throws Exception {
+    void anIdlePoolThread_isNotReported() throws Exception {
         try (Closing<SharedPool> pool = new Closing<>(new SharedPool("pool", 1, watchdog))) {
             pool.executor.execute(() -> {});
             awaitCompleted(1, pool.executor);
             for (int i = 0; i < 10; i++) {
                 watchdog.tick();
             }
-            assertThat(told).isEmpty();
+            assertThat(reports).isEmpty();
         }
     }
 
-    /** The executor replaces it; the one that ended is nobody's to be missed. */
+    /**
+     * When a task throws, its pool thread terminates and the pool starts a new one. Verifies that the watchdog does not
+     * report the old thread as dead.
+     */
     @Test
-    void aPoolsThread_thatEndedByATask_isForgotten() throws Exception {
+    void aPoolThreadKilledByATask_isNoLongerWatched() throws Exception {
         SynchronousQueue<Thread> threads = new SynchronousQueue<>();
         try (Closing<SharedPool> pool = new Closing<>(new SharedPool("pool", 1, watchdog))) {
             pool.executor.execute(() -> put(threads, Thread.currentThread()));
             Thread first = threads.take();
             first.setUncaughtExceptionHandler((thread, thrown) -> {});
             pool.executor.execute(() -> {
-                throw new LinkageError("a defect");
+                throw new LinkageError("injected failure");
             });
             first.join();
             pool.executor.execute(() -> put(threads, Thread.currentThread()));
@@ -123,11 +126,15 @@ class SharedThreadsTest {
             for (int i = 0; i < 10; i++) {
                 watchdog.tick();
             }
-            assertThat(told).isEmpty();
+            assertThat(reports).isEmpty();
         }
     }
 
-    /** A task counts as completed after its thread rests. (The pool's count of all tasks misses one about to begin.) */
+    /**
+     * Waits until the pool has completed the given number of tasks. The pool counts a task as completed only after the
+     * task's thread has been marked idle. The caller must supply the expected count, because {@code getTaskCount()} can
+     * miss a task that is about to start.
+     */
     private static void awaitCompleted(int tasks, SharedPool pool) {
         while (pool.getCompletedTaskCount() < tasks) {
             Thread.onSpinWait();
@@ -150,7 +157,7 @@ class SharedThreadsTest {
         }
     }
 
-    /** Ends an executor after a test. */
+    /** Shuts down an executor at the end of a try-with-resources block. */
     private record Closing<E extends java.util.concurrent.ExecutorService>(E executor) implements AutoCloseable {
         @Override
         public void close() {

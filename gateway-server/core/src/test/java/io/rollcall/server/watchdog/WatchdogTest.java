@@ -7,15 +7,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a thread counts as standing still, and what becomes of the process; the test makes the ticks. */
+/**
+ * Tests when a thread is considered hung or dead, and when the process exits. The tests call {@code tick()}, the
+ * watchdog's once-per-second check, directly instead of starting the watchdog thread.
+ */
 class WatchdogTest {
     private static final int LIMIT = 30;
 
-    private final List<String> told = new ArrayList<>();
-    private final List<String> ends = new ArrayList<>();
+    private final List<String> reports = new ArrayList<>();
+    private final List<String> exits = new ArrayList<>();
     private final Watchdog watchdog = new Watchdog(
-            LIMIT, (culprit, how) -> told.add(culprit.name() + " " + how), Runnable::run, () -> ends.add("end"));
-    private final CheckIn loop = new CheckIn("loop");
+            LIMIT,
+            (culprit, problem) -> reports.add(culprit.name() + " " + problem),
+            Runnable::run,
+            () -> exits.add("exit"));
+    private final ThreadHeartbeat loop = new ThreadHeartbeat("loop");
 
     private void ticks(int count) {
         for (int i = 0; i < count; i++) {
@@ -24,152 +30,159 @@ class WatchdogTest {
     }
 
     @Test
-    void aThreadThatStandsStill_isToldOf_andThenTheProcessEnds() {
+    void aHungThread_isReported_andThenTheProcessExits() {
         watchdog.watch(loop);
-        loop.here();
+        loop.beat();
         ticks(1);
         ticks(LIMIT - 1);
-        assertThat(told).isEmpty();
+        assertThat(reports).isEmpty();
         ticks(1);
-        assertThat(told).containsExactly("loop has not come round for 30 s");
-        ticks(Watchdog.GRACE - 1);
-        assertThat(ends).isEmpty();
+        assertThat(reports).containsExactly("loop has made no progress for 30 s");
+        ticks(Watchdog.GRACE_TICKS - 1);
+        assertThat(exits).isEmpty();
         ticks(1);
-        assertThat(ends).containsExactly("end");
-        assertThat(told).as("told once").hasSize(1);
+        assertThat(exits).containsExactly("exit");
+        assertThat(reports).as("the listener is notified only once").hasSize(1);
     }
 
     @Test
-    void aThreadThatNeverBegan_isFound() {
+    void aThreadThatNeverStarted_isDetected() {
         watchdog.watch(loop);
         ticks(LIMIT);
-        assertThat(told).hasSize(1);
+        assertThat(reports).hasSize(1);
     }
 
     @Test
-    void aThreadThatComesRound_isLeftAlone() {
+    void aThreadThatMakesProgress_isNotReported() {
         watchdog.watch(loop);
         for (int i = 0; i < 10; i++) {
-            loop.here();
+            loop.beat();
             ticks(LIMIT - 1);
         }
-        assertThat(told).isEmpty();
-        assertThat(ends).isEmpty();
+        assertThat(reports).isEmpty();
+        assertThat(exits).isEmpty();
     }
 
     @Test
-    void aLongTask_thatComesRoundBetweenItsSteps_isLeftAlone() {
+    void aLongTaskThatReportsProgress_isNotReported() {
         watchdog.watch(loop);
-        loop.here();
+        loop.beat();
         for (int step = 0; step < 10; step++) {
             ticks(LIMIT - 1);
-            CheckIn.comeRound();
+            ThreadHeartbeat.reportProgress();
         }
-        assertThat(told).isEmpty();
+        assertThat(reports).isEmpty();
     }
 
     @Test
-    void oneOfMany_isFound() {
-        CheckIn other = new CheckIn("other");
+    void aHungThreadAmongHealthyOnes_isDetected() {
+        ThreadHeartbeat other = new ThreadHeartbeat("other");
         watchdog.watch(other);
         watchdog.watch(loop);
         for (int i = 0; i < LIMIT + 1; i++) {
-            other.here();
+            other.beat();
             ticks(1);
         }
-        assertThat(told).containsExactly("loop has not come round for 30 s");
+        assertThat(reports).containsExactly("loop has made no progress for 30 s");
     }
 
-    /** D3: a full or hanging disk ends nothing. */
+    /**
+     * Verifies that the watchdog does not terminate the process while a thread waits for a full or unresponsive disk
+     * (D3).
+     */
     @Test
-    void d3_aWaitForADisk_isNotCounted_howeverLong() {
+    void d3_waitingForTheDisk_isNeverCountedAsAHang() {
         watchdog.watch(loop);
-        loop.here();
-        CheckIn.whileWaitingFor("the store", () -> {
+        loop.beat();
+        ThreadHeartbeat.whileWaitingFor("the store", () -> {
             ticks(3 * LIMIT);
-            CheckIn.whileWaitingFor("the audit log", () -> ticks(3 * LIMIT));
+            ThreadHeartbeat.whileWaitingFor("the audit log", () -> ticks(3 * LIMIT));
             assertThat(loop.waitsFor()).isEqualTo("the store");
             ticks(3 * LIMIT);
         });
         assertThat(loop.waitsFor()).isNull();
-        assertThat(told).isEmpty();
+        assertThat(reports).isEmpty();
         ticks(LIMIT);
-        assertThat(told).as("counted from its end").isEmpty();
+        assertThat(reports).as("ticks are counted from the end of the wait").isEmpty();
         ticks(1);
-        assertThat(told).hasSize(1);
+        assertThat(reports).hasSize(1);
     }
 
     @Test
-    void d3_aWaitThatFails_isOver() {
+    void d3_aWaitThatThrows_clearsTheWaitingState() {
         watchdog.watch(loop);
-        loop.here();
-        assertThatThrownBy(() -> CheckIn.whileWaitingFor("the store", () -> {
-                    throw new IllegalStateException("no room");
+        loop.beat();
+        assertThatThrownBy(() -> ThreadHeartbeat.whileWaitingFor("the store", () -> {
+                    throw new IllegalStateException("disk full");
                 }))
-                .hasMessage("no room");
+                .hasMessage("disk full");
         assertThat(loop.waitsFor()).isNull();
     }
 
     @Test
-    void aThreadWithoutWork_isNotCounted_untilItWorks() {
+    void anIdleThread_isNotMonitoredUntilItIsBusy() {
         watchdog.watch(loop);
-        loop.rests();
+        loop.markIdle();
         ticks(3 * LIMIT);
-        assertThat(told).isEmpty();
-        loop.here();
+        assertThat(reports).isEmpty();
+        loop.beat();
         ticks(LIMIT + 1);
-        assertThat(told).hasSize(1);
+        assertThat(reports).hasSize(1);
     }
 
     @Test
-    void aThreadThatHasEnded_isFoundLongBefore() throws Exception {
+    void aTerminatedThread_isDetectedBeforeTheHangLimit() throws Exception {
         watchdog.watch(loop);
-        Thread thread = new Thread(loop::here, "short");
+        Thread thread = new Thread(loop::beat, "short");
         thread.start();
         thread.join();
-        ticks(Watchdog.DEAD - 1);
-        assertThat(told).isEmpty();
+        ticks(Watchdog.DEAD_TICKS - 1);
+        assertThat(reports).isEmpty();
         ticks(1);
-        assertThat(told).containsExactly("loop has ended");
-        ticks(Watchdog.GRACE);
-        assertThat(ends).containsExactly("end");
+        assertThat(reports).containsExactly("loop has terminated");
+        ticks(Watchdog.GRACE_TICKS);
+        assertThat(exits).containsExactly("exit");
     }
 
     @Test
     void aThreadThatWasReplaced_isAlive() throws Exception {
         watchdog.watch(loop);
-        Thread thread = new Thread(loop::here, "short");
+        Thread thread = new Thread(loop::beat, "short");
         thread.start();
         thread.join();
-        ticks(Watchdog.DEAD - 1);
-        loop.here();
-        ticks(Watchdog.DEAD);
-        assertThat(told).isEmpty();
+        ticks(Watchdog.DEAD_TICKS - 1);
+        loop.beat();
+        ticks(Watchdog.DEAD_TICKS);
+        assertThat(reports).isEmpty();
     }
 
-    /** What makes the thread stand still may be what telling it needs, too. */
+    /**
+     * The problem that makes a thread hang may also block the watchdog's listener, so the process must exit even if the
+     * listener never runs.
+     */
     @Test
-    void theProcessEnds_evenIfNobodyCanBeTold() {
-        Watchdog deaf = new Watchdog(1, (culprit, how) -> told.add(how), task -> {}, () -> ends.add("end"));
-        deaf.watch(loop);
-        for (int i = 0; i < 1 + Watchdog.GRACE; i++) {
-            deaf.tick();
+    void theProcessExits_evenIfTheListenerNeverRuns() {
+        Watchdog withBlockedListener =
+                new Watchdog(1, (culprit, problem) -> reports.add(problem), task -> {}, () -> exits.add("exit"));
+        withBlockedListener.watch(loop);
+        for (int i = 0; i < 1 + Watchdog.GRACE_TICKS; i++) {
+            withBlockedListener.tick();
         }
-        assertThat(told).isEmpty();
-        assertThat(ends).containsExactly("end");
+        assertThat(reports).isEmpty();
+        assertThat(exits).containsExactly("exit");
     }
 
     @Test
-    void whoIsForgotten_isNotMissed() {
+    void anUnwatchedThread_isNotReported() {
         watchdog.watch(loop);
-        watchdog.forget(loop);
+        watchdog.unwatch(loop);
         ticks(3 * LIMIT);
-        assertThat(told).isEmpty();
+        assertThat(reports).isEmpty();
     }
 
     @Test
-    void aLimitOfNothing_isRefused() {
-        assertThatThrownBy(() -> new Watchdog(0, (culprit, how) -> {}, Runnable::run, () -> {}))
+    void aLimitOfZero_isRejected() {
+        assertThatThrownBy(() -> new Watchdog(0, (culprit, problem) -> {}, Runnable::run, () -> {}))
                 .hasMessage("watchdog limit: 0 ticks (expected: 1 or more)");
     }
 }

@@ -1,15 +1,20 @@
 package io.rollcall.server.watchdog;
 
-/** The test's own thread, as the watchdog sees it. */
+/**
+ * Lets a test verify that a long-running task reports its progress to the watchdog. The task runs on the test's own
+ * thread.
+ */
 public final class WatchedThread {
-    private final CheckIn checkIn = new CheckIn("test");
+    private final ThreadHeartbeat heartbeat = new ThreadHeartbeat("test");
 
-    /** Returns whether the thread came round during the work, at least once. */
-    public boolean comesRoundDuring(Runnable work) {
-        checkIn.here();
-        checkIn.tick();
+    /**
+     * Runs {@code work} on the calling thread, and returns whether it reported progress to the watchdog at least once.
+     */
+    public boolean reportsProgressDuring(Runnable work) {
+        heartbeat.beat();
+        heartbeat.tick();
         work.run();
-        checkIn.tick();
-        return checkIn.silentTicks() == 0;
+        heartbeat.tick();
+        return heartbeat.stalledTicks() == 0;
     }
 }

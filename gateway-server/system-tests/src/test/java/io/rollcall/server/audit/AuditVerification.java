@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of the verifier behind {@link AuditVerify}, run in this JVM. Unlike the program, it reads the log only
- * once, so it may report a fault in a log that a gateway is writing.
+ * The result of verifying an audit log's hash chain. The verification runs in the test JVM and uses the same verifier
+ * as the {@link AuditVerify} tool. Unlike the tool, this class reads the log only once. This class may therefore report
+ * a false mismatch if a gateway is writing to the log at the same time.
  *
  * @param fault the first mismatch, as {@code file:line: reason}; empty if the log is intact
  */
@@ -16,7 +17,11 @@ public record AuditVerification(String fault, long lines, String head) {
         return verify(dataDir, null);
     }
 
-    /** Verifies the log, and compares it with a head that was kept elsewhere. */
+    /**
+     * Verifies the audit log, and also checks that the log still contains the line that {@code head} identifies.
+     *
+     * @param head the sequence number and hash of the log's last line, as saved at some earlier time
+     */
     public static AuditVerification of(Path dataDir, String head) throws IOException {
         return verify(dataDir, ChainHead.parse(head).orElseThrow());
     }

@@ -1,6 +1,6 @@
 package io.rollcall.server.reload;
 
-/** A SIGHUP for one gateway of the tests' JVM. A real signal would reach all of them. */
+/** Simulates SIGHUP for one gateway in the test JVM. A real signal would reach every gateway in the JVM. */
 public final class SimulatedHangUp {
     private final HangUpSignal signal = new HangUpSignal();
 
@@ -9,6 +9,6 @@ public final class SimulatedHangUp {
     }
 
     public void raise() {
-        signal.raised();
+        signal.handleSignal();
     }
 }

@@ -7,7 +7,7 @@ import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -19,7 +19,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A bare client of aggregated xDS, which asks for what it likes and keeps what it is sent. */
+/**
+ * A low-level client for the xDS aggregated discovery service (ADS). It sends arbitrary requests and queues the
+ * responses.
+ */
 final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseable {
     static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
     static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
@@ -30,23 +33,23 @@ final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseabl
     private final MemberChannel channel;
     private final StreamObserver<DiscoveryRequest> requests;
     private final BlockingQueue<DiscoveryResponse> responses = new LinkedBlockingQueue<>();
-    private final CompletableFuture<String> end = new CompletableFuture<>();
+    private final CompletableFuture<String> closeStatus = new CompletableFuture<>();
 
-    AdsClient(RunningGateway gateway, Member member) throws Exception {
-        this(gateway, member, member.token());
+    AdsClient(RunningGateway gateway, DevCredentials credentials) throws Exception {
+        this(gateway, credentials, credentials.token());
     }
 
-    /** @param token null: none is sent */
-    AdsClient(RunningGateway gateway, Member member, @Nullable String token) throws Exception {
-        channel = new MemberChannel(gateway, member.credential(), token);
+    /** Opens a stream that authenticates with the given token. If the token is null, no token is sent. */
+    AdsClient(RunningGateway gateway, DevCredentials credentials, @Nullable String token) throws Exception {
+        channel = new MemberChannel(gateway, credentials.credential(), token);
         requests = AggregatedDiscoveryServiceGrpc.newStub(channel.channel()).streamAggregatedResources(this);
     }
 
-    AdsClient ask(String type, String... names) {
+    AdsClient subscribe(String type, String... names) {
         return send(request(type, names));
     }
 
-    /** As a client that has just opened its stream. */
+    /** Returns the initial discovery request for a resource type. An initial request has no version or nonce. */
     static DiscoveryRequest.Builder request(String type, String... names) {
         return DiscoveryRequest.newBuilder().setTypeUrl(type).addAllResourceNames(List.of(names));
     }
@@ -59,16 +62,16 @@ final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseabl
         return this;
     }
 
-    /** Accepts a response, as clients do with each. */
+    /** Sends an ACK, as real clients do for each response that they accept. */
     void acknowledge(DiscoveryResponse response, String... names) {
-        send(answer(response, names));
+        send(replyTo(response, names));
     }
 
-    void reject(DiscoveryResponse response, String because, String... names) {
-        send(answer(response, names).setErrorDetail(Status.newBuilder().setMessage(because)));
+    void reject(DiscoveryResponse response, String message, String... names) {
+        send(replyTo(response, names).setErrorDetail(Status.newBuilder().setMessage(message)));
     }
 
-    private static DiscoveryRequest.Builder answer(DiscoveryResponse response, String... names) {
+    private static DiscoveryRequest.Builder replyTo(DiscoveryResponse response, String... names) {
         return request(response.getTypeUrl(), names)
                 .setVersionInfo(response.getVersionInfo())
                 .setResponseNonce(response.getNonce());
@@ -80,37 +83,37 @@ final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseabl
     }
 
     @Override
-    public void onError(Throwable refused) {
-        end.complete(LongLivedClient.reason((StatusRuntimeException) refused));
+    public void onError(Throwable error) {
+        closeStatus.complete(LongLivedClient.reason((StatusRuntimeException) error));
     }
 
     @Override
     public void onCompleted() {
-        end.complete("completed");
+        closeStatus.complete("completed");
     }
 
     /** Waits for the next response. */
     DiscoveryResponse next() throws Exception {
         DiscoveryResponse next = responses.poll(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (next == null) {
-            throw new AssertionError("no response; the stream: " + end.getNow("is open"));
+            throw new AssertionError("no response arrived; stream status: " + closeStatus.getNow("open"));
         }
         return next;
     }
 
-    /** Returns the next response if there is one within that time. */
+    /** Returns the next response, or null if none arrives within the given time. */
     @Nullable
     DiscoveryResponse next(long millis) throws InterruptedException {
         return responses.poll(millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Waits for the end, and gives code and reason. */
-    String end() throws Exception {
-        return end.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    /** Waits until the stream closes, and returns the status code and error reason. */
+    String awaitClose() throws Exception {
+        return closeStatus.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     boolean isOpen() {
-        return !end.isDone();
+        return !closeStatus.isDone();
     }
 
     @Override

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.envoyproxy.envoy.config.core.v3.Node;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.AuditLines;
-import io.rollcall.systemtests.harness.Calling;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
-import io.rollcall.systemtests.harness.Tenancy;
+import io.rollcall.systemtests.harness.StatsCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
@@ -30,44 +30,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Aggregated xDS of the real gateway: who may, what they are shown, and what they cannot do to others.
- *
- * <p>Planted bug: all namespaces' clients share the resources of one.
+ * Tests the gateway's aggregated xDS service: authentication, the resources that clients receive, tenant isolation and
+ * limits.
  */
 class AdsIT {
-    /** What only alpha's members may ever read. */
+    /** Values that belong to the namespace "alpha" and must never reach a client of another namespace. */
     private static final List<String> SECRETS = List.of("10.66.66.66", "alpha-zone");
 
     private static final String CAPABILITY = "alpha-capability";
-    private static final int ALPHAS_LEADER = 2;
+    private static final int ALPHA_LEADER = 2;
 
     @TempDir
     private static Path dir;
 
-    /** The present session of each of alpha's nodes; one that has ended does not come back. */
-    private static final long[] SESSIONS = new long[6];
+    /**
+     * The current incarnation (session ID) of each node in the namespace "alpha", indexed by node ID. Each registration
+     * increments the node's value, because the gateway refuses an incarnation whose session has ended.
+     */
+    private static final long[] INCARNATIONS = new long[6];
 
-    private static Tenancy files;
+    private static TenantFiles files;
     private static InProcessGateway gateway;
 
     @BeforeAll
     static void start() throws Exception {
-        files = new Tenancy(dir);
-        Tenancy.write(files.yaml, files.good(files.yaml).replace("  beta:\n", "  beta:\n    quotas: {reads: 40}\n"));
-        // Nobody beats, and a node that is suspected would be a change.
+        files = new TenantFiles(dir);
+        TenantFiles.write(
+                files.yaml, files.original(files.yaml).replace("  beta:\n", "  beta:\n    quotas: {read-rate: 40}\n"));
+        // These nodes send no heartbeats. Use long timeouts so that no node becomes suspected, which would cause an
+        // unexpected xDS update.
         gateway = files.gateway(dir)
                 .options("--node-timeout", "1d", "--suspect-after", "1d")
                 .start();
         register(1, SECRETS.get(0), 6661);
-        register(ALPHAS_LEADER, SECRETS.get(0), 6662);
-        try (MemberChannel node = channel(files.alpha.node(ALPHAS_LEADER))) {
-            var led = GatewayServiceGrpc.newBlockingStub(node.channel())
+        register(ALPHA_LEADER, SECRETS.get(0), 6662);
+        try (MemberChannel node = channel(files.alpha.node(ALPHA_LEADER))) {
+            var reply = GatewayServiceGrpc.newBlockingStub(node.channel())
                     .updateLeader(UpdateLeaderRequest.newBuilder()
-                            .setLeaderId(ALPHAS_LEADER)
-                            .setIncarnation(SESSIONS[ALPHAS_LEADER])
+                            .setLeaderId(ALPHA_LEADER)
+                            .setIncarnation(INCARNATIONS[ALPHA_LEADER])
                             .setTerm(1)
                             .build());
-            assertThat(led.getStatus()).isEqualTo("updated");
+            assertThat(reply.getStatus()).isEqualTo("updated");
         }
     }
 
@@ -76,12 +80,12 @@ class AdsIT {
         gateway.close();
     }
 
-    private static MemberChannel channel(Member member) throws Exception {
-        return new MemberChannel(gateway, member.credential(), member.token());
+    private static MemberChannel channel(DevCredentials credentials) throws Exception {
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private static void register(int node, String host, int port) throws Exception {
-        SESSIONS[node]++;
+        INCARNATIONS[node]++;
         try (MemberChannel channel = channel(files.alpha.node(node))) {
             var unused = GatewayServiceGrpc.newBlockingStub(channel.channel())
                     .registerNode(RegisterNodeRequest.newBuilder()
@@ -90,7 +94,7 @@ class AdsIT {
                             .setPort(port)
                             .addCapabilities(CAPABILITY)
                             .putMetadata("zone", SECRETS.get(1))
-                            .setIncarnation(SESSIONS[node])
+                            .setIncarnation(INCARNATIONS[node])
                             .build());
         }
     }
@@ -100,7 +104,7 @@ class AdsIT {
             var unused = GatewayServiceGrpc.newBlockingStub(channel.channel())
                     .removeNode(RemoveNodeRequest.newBuilder()
                             .setNodeId(node)
-                            .setIncarnation(SESSIONS[node])
+                            .setIncarnation(INCARNATIONS[node])
                             .build());
         }
     }
@@ -110,10 +114,10 @@ class AdsIT {
     }
 
     @Test
-    void aMember_isToldOfItsService_andOfEachChange() throws Exception {
+    void aMember_receivesItsService_andEachChange() throws Exception {
         try (AdsClient client = new AdsClient(gateway, files.alpha.operator())) {
             for (String type : AdsClient.TYPES) {
-                DiscoveryResponse response = client.ask(type, CAPABILITY).next();
+                DiscoveryResponse response = client.subscribe(type, CAPABILITY).next();
                 assertThat(response.getTypeUrl()).isEqualTo(type);
                 assertThat(response.getResourcesList()).hasSize(1);
                 client.acknowledge(response, CAPABILITY);
@@ -126,40 +130,44 @@ class AdsIT {
     }
 
     /**
-     * Whatever a client claims: names, types, the id of a node, the nonce and version of a stream that is not its own.
+     * Verifies that clients of the namespace "beta" cannot read the resources of the namespace "alpha". The requests
+     * imitate an alpha client: they use alpha's resource names, an alpha node's ID, and nonces and versions copied from
+     * an alpha stream.
      */
     @Test
-    void i1_membersOfAnotherNamespace_readNothing_whateverTheyAskFor() throws Exception {
+    void i1_membersOfAnotherNamespace_readNothing_whateverTheyRequest() throws Exception {
         List<String[]> names = List.of(
                 new String[] {},
                 new String[] {"*"},
                 new String[] {CAPABILITY, "capability/" + CAPABILITY, "all", "leader"},
                 new String[] {"alpha", "alpha/" + CAPABILITY, "xdstp://alpha/" + CAPABILITY});
-        // Open all the while: what its stream holds in memory is near.
-        try (AdsClient own = new AdsClient(gateway, files.alpha.node(1))) {
-            List<DiscoveryResponse> alphas = new ArrayList<>();
+        // Keep an xDS stream of the namespace "alpha" open during the test, so that the gateway holds alpha's resources
+        // in memory. Without the stream, there would be nothing that could leak.
+        try (AdsClient alphaClient = new AdsClient(gateway, files.alpha.node(1))) {
+            List<DiscoveryResponse> alphaResponses = new ArrayList<>();
             for (String type : AdsClient.TYPES) {
-                alphas.add(own.ask(type, CAPABILITY).next());
+                alphaResponses.add(alphaClient.subscribe(type, CAPABILITY).next());
             }
-            assertThat(alphas.stream().map(AdsIT::text))
-                    .anySatisfy(heard -> assertThat(heard).contains(SECRETS));
-            for (Member foreigner : List.of(files.beta.node(1), files.beta.operator())) {
-                for (String[] asked : names) {
-                    assertNothingIsHeard(foreigner, asked, alphas);
+            assertThat(alphaResponses.stream().map(AdsIT::text))
+                    .anySatisfy(received -> assertThat(received).contains(SECRETS));
+            for (DevCredentials betaCredentials : List.of(files.beta.node(1), files.beta.operator())) {
+                for (String[] requestedNames : names) {
+                    assertNothingLeaks(betaCredentials, requestedNames, alphaResponses);
                 }
             }
         }
     }
 
-    private static void assertNothingIsHeard(Member foreigner, String[] asked, List<DiscoveryResponse> alphas)
+    private static void assertNothingLeaks(
+            DevCredentials betaCredentials, String[] requestedNames, List<DiscoveryResponse> alphaResponses)
             throws Exception {
         Node claimed = Node.newBuilder()
                 .setId(files.alpha.name().node(1))
                 .setCluster("alpha")
                 .build();
-        try (AdsClient client = new AdsClient(gateway, foreigner)) {
-            for (DiscoveryResponse alpha : alphas) {
-                DiscoveryResponse response = client.send(AdsClient.request(alpha.getTypeUrl(), asked)
+        try (AdsClient client = new AdsClient(gateway, betaCredentials)) {
+            for (DiscoveryResponse alpha : alphaResponses) {
+                DiscoveryResponse response = client.send(AdsClient.request(alpha.getTypeUrl(), requestedNames)
                                 .setNode(claimed)
                                 .setVersionInfo(alpha.getVersionInfo())
                                 .setResponseNonce(alpha.getNonce()))
@@ -168,125 +176,135 @@ class AdsIT {
             }
             register(4, SECRETS.get(0), 6664);
             remove(4);
-            assertThat(client.next(50)).as("alpha's changes").isNull();
+            assertThat(client.next(50))
+                    .as("changes in alpha must not cause an update for a client of beta")
+                    .isNull();
         }
     }
 
     @Test
-    void withoutTheRightToken_nothingIsServed() throws Exception {
+    void withoutAValidToken_nothingIsServed() throws Exception {
         for (String token :
                 new String[] {null, "not.a.token", files.beta.node(1).token()}) {
             try (AdsClient client = new AdsClient(gateway, files.alpha.node(1), token)) {
-                assertThat(client.end()).startsWith("UNAUTHENTICATED TOKEN_");
+                assertThat(client.awaitClose()).startsWith("UNAUTHENTICATED TOKEN_");
             }
         }
     }
 
-    /** mesh-credentials: for clients that cannot send a token. */
+    /** The setting {@code discovery-credentials: certificate} exists for xDS clients that cannot send a token. */
     @Test
-    void whereANamespaceSaysSo_theMeshNeedsNoToken_andNothingElseDoesWithout() throws Exception {
+    void withCertificateOnlyDiscovery_xdsNeedsNoToken_butOtherCallsStillDo() throws Exception {
         String before = Files.readString(files.yaml);
-        Member node = files.alpha.node(1);
-        Tenancy.write(files.yaml, before.replace("  alpha:\n", "  alpha:\n    mesh-credentials: certificate\n"));
-        gateway.hangUp();
+        DevCredentials node = files.alpha.node(1);
+        TenantFiles.write(
+                files.yaml, before.replace("  alpha:\n", "  alpha:\n    discovery-credentials: certificate\n"));
+        gateway.sendSighup();
         await().until(() -> isServedWithoutToken(node));
         try (AdsClient client = new AdsClient(gateway, node, null);
                 MemberChannel withoutToken = new MemberChannel(gateway, node.credential(), null)) {
-            assertThat(text(client.ask(AdsClient.ENDPOINTS, "all").next())).contains(SECRETS);
-            assertThat(Calling.refusal(withoutToken.channel())).isEqualTo("UNAUTHENTICATED TOKEN_MISSING");
+            assertThat(text(client.subscribe(AdsClient.ENDPOINTS, "all").next()))
+                    .contains(SECRETS);
+            assertThat(StatsCalls.refusal(withoutToken.channel())).isEqualTo("UNAUTHENTICATED TOKEN_MISSING");
             assertThat(isServedWithoutToken(files.beta.node(1))).isFalse();
 
-            Tenancy.write(files.yaml, before);
-            gateway.hangUp();
-            assertThat(client.end()).isEqualTo("UNAUTHENTICATED TOKEN_MISSING");
+            TenantFiles.write(files.yaml, before);
+            gateway.sendSighup();
+            assertThat(client.awaitClose()).isEqualTo("UNAUTHENTICATED TOKEN_MISSING");
         }
     }
 
-    private static boolean isServedWithoutToken(Member member) throws Exception {
-        try (AdsClient client = new AdsClient(gateway, member, null)) {
-            client.ask(AdsClient.ENDPOINTS, "all");
+    private static boolean isServedWithoutToken(DevCredentials credentials) throws Exception {
+        try (AdsClient client = new AdsClient(gateway, credentials, null)) {
+            client.subscribe(AdsClient.ENDPOINTS, "all");
             await().until(() -> !client.isOpen() || client.next(50) != null);
             return client.isOpen();
         }
     }
 
     @Test
-    void i2_aWithdrawnCertificate_endsItsStream() throws Exception {
+    void i2_revokingACertificate_closesItsStream() throws Exception {
         try (AdsClient victim = new AdsClient(gateway, files.alpha.node(5));
                 AdsClient sibling = new AdsClient(gateway, files.alpha.node(1))) {
             for (AdsClient client : List.of(victim, sibling)) {
-                client.ask(AdsClient.ENDPOINTS, "all").next();
+                client.subscribe(AdsClient.ENDPOINTS, "all").next();
             }
-            Tenancy.write(
+            TenantFiles.write(
                     files.crl,
                     files.alpha
                             .issuer()
                             .revocationList(files.alpha.node(5).credential().certificate()));
-            assertThat(victim.end()).isEqualTo("UNAUTHENTICATED CREDENTIAL_WITHDRAWN");
+            assertThat(victim.awaitClose()).isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
             assertThat(sibling.isOpen()).isTrue();
         }
     }
 
     @Test
-    void whatClientsReject_isOnRecord_andNodesThatTheyCannotBeToldOf_too() throws Exception {
+    void nacksAndExcludedNodes_areReported() throws Exception {
         register(3, "node-3.example", 5000);
         try (AdsClient client = new AdsClient(gateway, files.alpha.node(1))) {
             DiscoveryResponse response =
-                    client.ask(AdsClient.ENDPOINTS, CAPABILITY).next();
+                    client.subscribe(AdsClient.ENDPOINTS, CAPABILITY).next();
             assertThat(text(response)).doesNotContain("node-3.example");
             client.reject(response, "a <b>strange</b>\nendpoint", CAPABILITY);
             ConsoleHttp console = new ConsoleHttp(gateway);
             assertThat(console.signIn("admin", gateway.consolePassword())).isEqualTo(303);
             await().untilAsserted(() -> assertThat(console.page("/namespaces/alpha"))
-                    .contains("node 3 (registered by host name)")
-                    .contains("node 1 rejected its endpoints")
+                    .contains("node 3 (registered without an IP address)")
+                    .contains("node 1 rejected the endpoints")
                     .contains("a &lt;b&gt;strange&lt;/b&gt;?endpoint"));
-            assertThat(console.page("/api/v1/namespaces/alpha")).contains("registered by host name");
+            assertThat(console.page("/api/v1/namespaces/alpha")).contains("registered without an IP address");
             assertThat(ConsoleHttp.scrape(gateway))
-                    .contains("rollcall_xds_nacks{namespace=\"alpha\"} 1.0")
-                    .contains("rollcall_xds_nodes_left_out{namespace=\"alpha\"} 1.0")
-                    .contains("rollcall_xds_nacks{namespace=\"beta\"} 0.0");
+                    .contains("rollcall_xds_nacks_total{namespace=\"alpha\"} 1.0")
+                    .contains("rollcall_xds_nodes_excluded{namespace=\"alpha\"} 1.0")
+                    .contains("rollcall_xds_nacks_total{namespace=\"beta\"} 0.0");
             await().untilAsserted(() -> assertThat(new AuditLines(gateway.dataDir()).text())
                     .contains("\"event\":\"nack\"")
                     .contains("\"resources\":\"endpoints\",\"message\":\"a <b>strange</b>?endpoint\""));
-            assertThat(client.next(100)).as("silence until the content changes").isNull();
+            assertThat(client.next(100))
+                    .as("nothing is resent until the resources change")
+                    .isNull();
             assertThat(client.isOpen()).isTrue();
         } finally {
             remove(3);
         }
     }
 
-    /** Beta may make 40 reads a second, 200 at once. */
+    /**
+     * The last two clients in this test are refused because they exceed the read quota of the namespace "beta" (40
+     * requests per second, with a burst of 200).
+     */
     @Test
-    void storms_areRefused_withTheReason() throws Exception {
+    void abusiveRequests_areRefused_withAReason() throws Exception {
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
-            assertThat(client.ask(AdsClient.ENDPOINTS, names(10_000, "")).end())
+            assertThat(client.subscribe(AdsClient.ENDPOINTS, names(10_000, "")).awaitClose())
                     .isEqualTo("INVALID_ARGUMENT BAD_FIELD");
         }
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
-            assertThat(client.ask(AdsClient.ENDPOINTS, names(10_000, "service-"))
-                            .end())
-                    .as("larger than max-message-size")
+            assertThat(client.subscribe(AdsClient.ENDPOINTS, names(10_000, "service-"))
+                            .awaitClose())
+                    .as("the status of a request that exceeds max-message-size")
                     .isEqualTo("RESOURCE_EXHAUSTED");
         }
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
-            assertThat(client.ask("type.googleapis.com/envoy.config.unknown", "all")
-                            .end())
+            assertThat(client.subscribe("type.googleapis.com/envoy.config.unknown", "all")
+                            .awaitClose())
                     .isEqualTo("INVALID_ARGUMENT BAD_FIELD");
         }
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
             for (int i = 0; client.isOpen() && i < 100_000; i++) {
-                client.ask(AdsClient.ENDPOINTS, i % 2 == 0 ? new String[] {"all"} : new String[] {});
+                client.subscribe(AdsClient.ENDPOINTS, i % 2 == 0 ? new String[] {"all"} : new String[] {});
             }
-            assertThat(client.end()).isEqualTo("RESOURCE_EXHAUSTED RATE_EXCEEDED");
+            assertThat(client.awaitClose()).isEqualTo("RESOURCE_EXHAUSTED RATE_EXCEEDED");
         }
         refillRateLimits();
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
-            DiscoveryResponse response = client.ask(AdsClient.ENDPOINTS, "all").next();
+            DiscoveryResponse response =
+                    client.subscribe(AdsClient.ENDPOINTS, "all").next();
             for (int i = 0; client.isOpen() && i < 100_000; i++) {
                 client.reject(response, "again", "all");
             }
-            assertThat(client.end()).isEqualTo("RESOURCE_EXHAUSTED RATE_EXCEEDED");
+            assertThat(client.awaitClose()).isEqualTo("RESOURCE_EXHAUSTED RATE_EXCEEDED");
         }
     }
 

@@ -17,17 +17,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * B1 over mutual TLS: 200 nodes register concurrently, again and again, and each time exactly one is told to bootstrap.
- * The first round in a namespace finds it empty. The other rounds follow a reset, while the sessions of the previous round
- * are still live. With {@code -Drollcall.all=true}, the race runs in five namespaces instead of one.
+ * Tests guarantee B1 over mutual TLS: when 200 nodes register concurrently, exactly one becomes the bootstrap node,
+ * which is the node that is allowed to create the cluster.
  *
- * <p>Shown to find: a registry that decides on the caller's thread, a retry that is told to join.
+ * <p>The race is repeated for several rounds. The first round starts with an empty namespace. Before each later round,
+ * an operator resets the namespace's bootstrap state while the nodes of the previous round are still registered. With
+ * {@code -Drollcall.all=true}, the race runs in five namespaces instead of one.
  */
 @Tag("etcd")
 class BootstrapRaceIT {
     private static final int NODES = 200;
     private static final int NAMESPACES = Boolean.getBoolean("rollcall.all") ? 5 : 1;
-    private static final int ROUNDS_EACH = 10;
+    private static final int ROUNDS_PER_NAMESPACE = 10;
     private static final int ROUNDS_WITH_LOST_REPLIES = Boolean.getBoolean("rollcall.all") ? 10 : 3;
 
     @TempDir
@@ -56,45 +57,46 @@ class BootstrapRaceIT {
     }
 
     @Test
-    void b1_of200NodesThatRegisterAtOnce_exactlyOneIsToldToFound_inEveryRound() throws Exception {
+    void b1_of200ConcurrentRegistrations_exactlyOneGetsTheBootstrapGrant_inEveryRound() throws Exception {
         for (int number = 1; number <= NAMESPACES; number++) {
-            try (Racers racers = racers("race-" + number)) {
-                for (int round = 1; round <= ROUNDS_EACH; round++) {
+            try (RacingNodes racers = racers("race-" + number)) {
+                for (int round = 1; round <= ROUNDS_PER_NAMESPACE; round++) {
                     nextEpoch(racers, round);
-                    List<RegisterNodeResponse> replies = racers.registerAtOnce(round);
-                    assertThat(founders(replies, round)).containsExactly(racers.leader());
+                    List<RegisterNodeResponse> replies = racers.registerConcurrently(round);
+                    assertThat(bootstrapNodes(replies, round)).containsExactly(racers.leader());
                 }
             }
         }
     }
 
     @Test
-    void b1_whereRepliesAreLost_theRetriesTellOneNode_theSameOne() throws Exception {
-        try (Racers racers = racers("lost")) {
+    void b1_whenRepliesAreLost_retriesReturnTheGrantToTheSameNode() throws Exception {
+        try (RacingNodes racers = racers("lost")) {
             for (int round = 1; round <= ROUNDS_WITH_LOST_REPLIES; round++) {
                 nextEpoch(racers, round);
                 List<RegisterNodeResponse> lost = new CopyOnWriteArrayList<>();
-                List<RegisterNodeResponse> replies = racers.registerAgainAsRepliesAreLost(round, lost);
-                int founder = racers.leader();
-                assertThat(founders(replies, round)).containsExactly(founder);
+                List<RegisterNodeResponse> replies = racers.registerWithLostReplies(round, lost);
+                int bootstrapNode = racers.leader();
+                assertThat(bootstrapNodes(replies, round)).containsExactly(bootstrapNode);
                 assertThat(lost).hasSize(NODES / 2);
-                assertThat(founders(lost, round)).isSubsetOf(founder);
-                assertThat(founders(racers.registerAtOnce(round), round)).containsExactly(founder);
+                assertThat(bootstrapNodes(lost, round)).isSubsetOf(bootstrapNode);
+                assertThat(bootstrapNodes(racers.registerConcurrently(round), round))
+                        .containsExactly(bootstrapNode);
             }
         }
     }
 
-    private static Racers racers(String namespace) throws Exception {
-        return new Racers(gateway, gateway.certs().namespace(namespace), NODES);
+    private static RacingNodes racers(String namespace) throws Exception {
+        return new RacingNodes(gateway, gateway.certs().namespace(namespace), NODES);
     }
 
-    private static void nextEpoch(Racers racers, int round) {
+    private static void nextEpoch(RacingNodes racers, int round) {
         if (round > 1) {
             racers.reset();
         }
     }
 
-    private static List<Integer> founders(List<RegisterNodeResponse> replies, int epoch) {
+    private static List<Integer> bootstrapNodes(List<RegisterNodeResponse> replies, int epoch) {
         assertThat(replies).allSatisfy(reply -> assertThat(reply.getEpoch()).isEqualTo(epoch));
         return replies.stream()
                 .filter(RegisterNodeResponse::getIsBootstrap)

@@ -12,10 +12,10 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.watch.Follower;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -52,21 +52,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One tenant asks for all that it can get; another one's nodes beat, and must not notice: no lease is lost, nobody is
- * suspected. The long test uses real time, and prints how much slower the heartbeats are answered.
+ * Verifies that a flood of requests from one tenant does not cause another tenant's nodes to be suspected or to expire.
+ * The test tagged {@code long} uses real time, and prints how much the flood increases heartbeat latency.
  */
 @Timeout(300)
 class FloodIT {
     private static final int CONNECTIONS = 64;
-    private static final int CALLS_AT_ONCE = 8;
+    private static final int CONCURRENT_CALLS = 8;
     private static final Duration FLOOD = Duration.ofSeconds(10);
 
     @TempDir
     private Path dir;
 
-    private static MemberChannel member(RunningGateway gateway, String namespace, int node) throws Exception {
-        Member member = gateway.certs().namespace(namespace).node(node);
-        return new MemberChannel(gateway, member.credential(), member.token());
+    private static MemberChannel connect(RunningGateway gateway, String namespace, int node) throws Exception {
+        DevCredentials credentials = gateway.certs().namespace(namespace).node(node);
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private static RegisterNodeRequest registration(int node, long incarnation) {
@@ -78,25 +78,28 @@ class FloodIT {
                 .build();
     }
 
-    /** What the flood was told: how many were answered, how many refused, and in which words. */
+    /** Sends requests as fast as possible, and counts the successes, the refusals and their reasons. */
     private static final class Flood {
-        private final AtomicBoolean isOver = new AtomicBoolean();
-        /** Each is used once: a session that comes again after another one is refused. */
+        private final AtomicBoolean isStopped = new AtomicBoolean();
+        /**
+         * Generates incarnations (numbers that identify one run of a node). Each registration needs a new incarnation,
+         * because the gateway refuses an old incarnation once a newer one has replaced it.
+         */
         private final AtomicLong incarnations = new AtomicLong();
 
-        private final AtomicLong answered = new AtomicLong();
+        private final AtomicLong succeeded = new AtomicLong();
         private final AtomicLong refused = new AtomicLong();
         private final ConcurrentHashMap<String, Integer> reasons = new ConcurrentHashMap<>();
 
-        void begin(MemberChannel channel, int node) {
+        void start(MemberChannel channel, int node) {
             GatewayServiceFutureStub stub = GatewayServiceGrpc.newFutureStub(channel.channel());
-            for (int call = 0; call < CALLS_AT_ONCE; call++) {
+            for (int call = 0; call < CONCURRENT_CALLS; call++) {
                 next(stub, node, call);
             }
         }
 
         private void next(GatewayServiceFutureStub stub, int node, long turn) {
-            if (isOver.get()) {
+            if (isStopped.get()) {
                 return;
             }
             ListenableFuture<?> call = turn % 2 == 0
@@ -105,7 +108,7 @@ class FloodIT {
             FutureCallback<Object> whenDone = new FutureCallback<>() {
                 @Override
                 public void onSuccess(Object reply) {
-                    answered.incrementAndGet();
+                    succeeded.incrementAndGet();
                     next(stub, node, turn + 1);
                 }
 
@@ -133,36 +136,43 @@ class FloodIT {
         }
     }
 
-    /** A node that beats on a thread of its own, as real ones do: it waits neither for other nodes nor for the test. */
+    /**
+     * A node of the well-behaved tenant, which must not be affected by the flood. Like a real node, it sends heartbeats
+     * on its own thread, so that neither the test nor other nodes can delay the heartbeats.
+     */
     private static final class Bystander implements AutoCloseable {
         private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-        private final BlockingQueue<Long> micros = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Long> latencyMicros = new LinkedBlockingQueue<>();
         private final MemberChannel channel;
-        private final Future<?> beating;
+        private final Future<?> heartbeatTask;
 
         Bystander(MemberChannel channel, int node) {
             this.channel = channel;
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
             assertThat(stub.registerNode(registration(node, node)).getStatus()).isEqualTo("registered");
-            beating = thread.scheduleWithFixedDelay(() -> beat(stub, node), 0, 50, TimeUnit.MILLISECONDS);
+            heartbeatTask =
+                    thread.scheduleWithFixedDelay(() -> sendHeartbeat(stub, node), 0, 50, TimeUnit.MILLISECONDS);
         }
 
-        private void beat(GatewayServiceBlockingStub stub, int node) {
+        private void sendHeartbeat(GatewayServiceBlockingStub stub, int node) {
             HeartbeatRequest request = HeartbeatRequest.newBuilder()
                     .setNodeId(node)
                     .setIncarnation(node)
                     .build();
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             assertThat(stub.heartbeat(request).getStatus()).isEqualTo("acknowledged");
-            micros.add((System.nanoTime() - began) / 1_000);
+            latencyMicros.add((System.nanoTime() - startNanos) / 1_000);
         }
 
-        /** Moves the times of its heartbeats so far to {@code times}, or throws why one was not acknowledged. */
+        /**
+         * Moves the heartbeat latencies recorded so far into the {@code times} list. Throws if any heartbeat was not
+         * acknowledged.
+         */
         void drainTo(List<Long> times) throws ExecutionException, InterruptedException {
-            if (beating.isDone()) {
-                beating.get();
+            if (heartbeatTask.isDone()) {
+                heartbeatTask.get();
             }
-            micros.drainTo(times);
+            latencyMicros.drainTo(times);
         }
 
         @Override
@@ -172,30 +182,33 @@ class FloodIT {
         }
     }
 
-    /** The clock moves only after alpha has been served during the flood, so the machine's speed does not matter. */
+    /**
+     * The gateway's clock is frozen, and the test advances the clock only after the calls of the well-behaved tenant
+     * ("alpha") have succeeded. The result therefore does not depend on the machine's speed.
+     */
     @Test
-    void i4_aFloodingTenant_isHeldToItsRate_andAnotherIsServed() throws Exception {
+    void i4_aFloodingTenant_isRateLimited_andAnotherIsServed() throws Exception {
         int seconds = 10;
         try (InProcessGateway gateway = GatewayBuilder.in(dir)
                         .options("--heartbeat-interval", "1s", "--node-timeout", "4s")
-                        .options("--quota-changes", "5", "--quota-reads", "20")
+                        .options("--quota-write-rate", "5", "--quota-read-rate", "20")
                         .start();
-                MemberChannel node = member(gateway, "alpha", 1);
-                MemberChannel attacker = member(gateway, "beta", 1);
-                MemberChannel accomplice = member(gateway, "beta", 2)) {
+                MemberChannel node = connect(gateway, "alpha", 1);
+                MemberChannel attacker = connect(gateway, "beta", 1);
+                MemberChannel accomplice = connect(gateway, "beta", 2)) {
             gateway.clock().freeze();
             ConsoleProbes probes = new ConsoleProbes(gateway);
             long registered = NodeCalls.register(node, 1, 1).getRevision();
             Replay alpha = new Replay();
-            Follower watcher = new Follower(node.channel(), alpha, Integer.MAX_VALUE);
+            TestWatchClient watcher = new TestWatchClient(node.channel(), alpha, Integer.MAX_VALUE);
             Flood flood = new Flood();
             try {
-                flood.begin(attacker, 1);
-                flood.begin(accomplice, 2);
+                flood.start(attacker, 1);
+                flood.start(accomplice, 2);
                 for (int second = 0; second < seconds; second++) {
                     long refused = flood.refused.get();
                     await("more refusals").until(() -> flood.refused.get() > refused);
-                    HeartbeatResponse reply = NodeCalls.beat(node, 1, 1);
+                    HeartbeatResponse reply = NodeCalls.heartbeat(node, 1, 1);
                     assertThat(reply.getStatus()).isEqualTo("acknowledged");
                     assertThat(reply.getRevision())
                             .as("the node was not suspected")
@@ -206,19 +219,19 @@ class FloodIT {
                 }
                 long changed = NodeCalls.register(node, 1, 2).getRevision();
                 await("the change to reach alpha's watcher").until(() -> alpha.revision() == changed);
-                await("beta to receive its burst").until(() -> flood.answered.get() >= 100);
+                await("beta's initial burst of calls to succeed").until(() -> flood.succeeded.get() >= 100);
             } finally {
-                flood.isOver.set(true);
+                flood.isStopped.set(true);
             }
-            watcher.cut();
+            watcher.cancel();
             assertThat(flood.reasons.keySet()).containsExactly("RATE_EXCEEDED, with a delay");
-            assertThat(flood.answered.get())
-                    .as("its rate, and a burst of five seconds")
+            assertThat(flood.succeeded.get())
+                    .as("successful calls, limited to the quota plus a five-second burst")
                     .isLessThanOrEqualTo((5L + 20) * (seconds + 5));
             long refused = flood.refused.get();
             await().untilAsserted(() -> {
-                gateway.clock().jump(Duration.ofSeconds(1)); // The audit log writes its sums periodically.
-                assertAddedUp(new AuditLines(gateway.dataDir()), refused);
+                gateway.clock().jump(Duration.ofSeconds(1)); // Trigger the periodic audit summary of refusals.
+                assertRefusalsAudited(new AuditLines(gateway.dataDir()), refused);
             });
         }
     }
@@ -226,51 +239,53 @@ class FloodIT {
     @Test
     @Tag("long")
     @Tag("alone")
-    void oneTenantsFlood_costsAnotherNoLease() throws Exception {
+    void aFloodFromOneTenant_doesNotExpireTheLeasesOfAnother() throws Exception {
         try (GatewayProcess gateway = GatewayBuilder.in(dir)
                         .nodes(List.of(NodeRange.parse("alpha:1-4"), NodeRange.parse("beta:1-" + CONNECTIONS)))
                         .options("--heartbeat-interval", "400ms", "--node-timeout", "4s", "--suspect-after", "3s")
-                        .options("--quota-changes", "50", "--quota-reads", "200")
+                        .options("--quota-write-rate", "50", "--quota-read-rate", "200")
                         .startProcess();
-                MemberChannel watching = member(gateway, "alpha", 4)) {
+                MemberChannel watching = connect(gateway, "alpha", 4)) {
             List<Bystander> nodes = new ArrayList<>();
             List<MemberChannel> attackers = new ArrayList<>();
             try {
                 for (int node = 1; node <= CONNECTIONS; node++) {
-                    attackers.add(member(gateway, "beta", node).connected());
+                    attackers.add(connect(gateway, "beta", node).connected());
                 }
                 for (int node = 1; node <= 3; node++) {
-                    nodes.add(new Bystander(member(gateway, "alpha", node), node));
+                    nodes.add(new Bystander(connect(gateway, "alpha", node), node));
                 }
                 Replay alpha = new Replay();
-                Follower watcher = new Follower(watching.channel(), alpha, Integer.MAX_VALUE);
-                heartbeats(nodes, Duration.ofSeconds(1)); // to warm up
-                List<Long> quiet = heartbeats(nodes, Duration.ofSeconds(3));
+                TestWatchClient watcher = new TestWatchClient(watching.channel(), alpha, Integer.MAX_VALUE);
+                measureLatencies(nodes, Duration.ofSeconds(1)); // Warm up.
+                List<Long> quiet = measureLatencies(nodes, Duration.ofSeconds(3));
                 long before = alpha.revision();
                 Flood flood = new Flood();
                 for (int node = 1; node <= CONNECTIONS; node++) {
-                    flood.begin(attackers.get(node - 1), node);
+                    flood.start(attackers.get(node - 1), node);
                 }
-                List<Long> flooded = heartbeats(nodes, FLOOD);
-                flood.isOver.set(true);
-                watcher.cut();
+                List<Long> flooded = measureLatencies(nodes, FLOOD);
+                flood.isStopped.set(true);
+                watcher.cancel();
                 System.out.printf(
-                        "flood: %d calls answered, %d refused %s; another tenant's heartbeat p50 %d -> %d us, slowest %d -> %d us%n",
-                        flood.answered.get(),
+                        "flood: %d calls succeeded, %d refused %s; another tenant's heartbeat p50 %d -> %d us, slowest %d -> %d us%n",
+                        flood.succeeded.get(),
                         flood.refused.get(),
                         flood.reasons,
-                        at(quiet, 50),
-                        at(flooded, 50),
-                        at(quiet, 100),
-                        at(flooded, 100));
+                        percentile(quiet, 50),
+                        percentile(flooded, 50),
+                        percentile(quiet, 100),
+                        percentile(flooded, 100));
                 assertThat(alpha.revision())
-                        .as("nobody of alpha was suspected or lost")
+                        .as("no node of alpha was suspected or expired")
                         .isEqualTo(before);
                 assertThat(flood.reasons.keySet()).containsExactly("RATE_EXCEEDED, with a delay");
-                long most = (50 + 200) * (FLOOD.toSeconds() + 5 + 5);
-                assertThat(flood.answered.get()).as("its rate, and a burst").isBetween(500L, most);
+                long maxCalls = (50 + 200) * (FLOOD.toSeconds() + 5 + 5);
+                assertThat(flood.succeeded.get())
+                        .as("successful calls, limited to the quota plus a burst")
+                        .isBetween(500L, maxCalls);
                 long refused = flood.refused.get();
-                await().untilAsserted(() -> assertAddedUp(new AuditLines(gateway.dataDir()), refused));
+                await().untilAsserted(() -> assertRefusalsAudited(new AuditLines(gateway.dataDir()), refused));
             } finally {
                 for (Bystander node : nodes) {
                     node.close();
@@ -282,37 +297,45 @@ class FloodIT {
         }
     }
 
-    /** The flood's refusals are on record: a few a second in lines of their own, the others in sums. */
-    private static void assertAddedUp(AuditLines audit, long refused) {
-        List<JsonNode> lines = audit.of("refusal", line -> isByRate(line) && isBetas(line));
-        List<JsonNode> sums = audit.of("summed-up", line -> isByRate(line) && isBetas(line));
-        long more = sums.stream().mapToLong(sum -> sum.get("more").asLong()).sum();
-        assertThat(lines.size() + more).isGreaterThanOrEqualTo(refused);
+    /**
+     * Asserts that the audit log accounts for every refused call. The gateway logs a few refusals per second
+     * individually, and reports the rest as counts in summary lines.
+     */
+    private static void assertRefusalsAudited(AuditLines audit, long refused) {
+        List<JsonNode> lines = audit.of("refusal", line -> isRateRefusal(line) && isFromBeta(line));
+        List<JsonNode> summaries = audit.of("summed-up", line -> isRateRefusal(line) && isFromBeta(line));
+        long summarized = summaries.stream()
+                .mapToLong(summary -> summary.get("count").asLong())
+                .sum();
+        assertThat(lines.size() + summarized).isGreaterThanOrEqualTo(refused);
         assertThat(lines).hasSizeBetween(1, 10 * (int) FLOOD.toSeconds() + 50);
         assertThat(audit.of("lost")).isEmpty();
     }
 
-    private static boolean isByRate(JsonNode line) {
+    private static boolean isRateRefusal(JsonNode line) {
         return line.path("reason").asText().equals("RATE_EXCEEDED");
     }
 
-    private static boolean isBetas(JsonNode line) {
+    private static boolean isFromBeta(JsonNode line) {
         return line.path("namespace").asText().equals("beta");
     }
 
-    private static long at(List<Long> sorted, int percent) {
+    private static long percentile(List<Long> sorted, int percent) {
         return sorted.get((sorted.size() - 1) * percent / 100);
     }
 
-    /** Waits for so long, and returns what each heartbeat since the last call took, in microseconds, sorted. */
-    private static List<Long> heartbeats(List<Bystander> nodes, Duration time)
+    /**
+     * Sleeps for the given time, and then returns the heartbeat latencies recorded since the previous call to this
+     * method. The latencies are in microseconds and sorted.
+     */
+    private static List<Long> measureLatencies(List<Bystander> nodes, Duration time)
             throws ExecutionException, InterruptedException {
         Thread.sleep(time.toMillis());
-        List<Long> micros = new ArrayList<>();
+        List<Long> latencyMicros = new ArrayList<>();
         for (Bystander node : nodes) {
-            node.drainTo(micros);
+            node.drainTo(latencyMicros);
         }
-        Collections.sort(micros);
-        return micros;
+        Collections.sort(latencyMicros);
+        return latencyMicros;
     }
 }

@@ -19,38 +19,40 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a balancer sees of the real gateway: while it is well, while its store fails, and while it drains. */
+/**
+ * Tests the liveness and readiness probes while the gateway is healthy, while its store is failing, and during a
+ * graceful shutdown.
+ */
 class HealthProbesIT {
     @TempDir
     private Path dir;
 
-    /** Planted bug: ready whatever the store says. */
     @Test
     @Tag("quick")
-    void d3_whileTheStoreFails_itIsLive_butNotReady() throws Exception {
+    void d3_whileTheStoreFails_theGatewayIsLive_butNotReady() throws Exception {
         StoreFaults faults = new StoreFaults();
         try (InProcessGateway gateway =
                         GatewayBuilder.in(dir).wrapStore(faults::wrap).start();
-                MemberChannel one = node(gateway, 1)) {
+                MemberChannel channel = node(gateway, 1)) {
             ConsoleProbes probes = new ConsoleProbes(gateway);
             assertThat(probes.live()).isEqualTo("200 ok");
             assertThat(probes.ready()).isEqualTo("200 ok");
 
             faults.setFailing(true);
-            assertThatThrownBy(() -> register(one, 1, 1)).isInstanceOf(StatusRuntimeException.class);
+            assertThatThrownBy(() -> register(channel, 1, 1)).isInstanceOf(StatusRuntimeException.class);
             assertThat(probes.ready()).isEqualTo("503 not ready");
             assertThat(probes.live()).isEqualTo("200 ok");
 
             faults.setFailing(false);
             await("the gateway to recover").until(() -> probes.ready().equals("200 ok"));
-            assertThat(register(one, 1, 1).getStatus()).isEqualTo("registered");
+            assertThat(register(channel, 1, 1).getStatus()).isEqualTo("registered");
         }
     }
 
-    /** Planted bug: live no longer once it drains. */
     @Test
-    void whileItDrains_itIsLive_butNotReady() {
-        // The gateway drains for at most five seconds. If a stall outlasts them, the probe cannot connect: try again.
+    void whileDraining_theGatewayIsLive_butNotReady() {
+        // A gateway that is shutting down waits at most five seconds for open calls to complete. If the test machine
+        // stalls for longer than that, the gateway stops before the probe connects, so retry the whole scenario.
         String live = await("a probe while the gateway drains")
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(this::probeLivenessWhileDraining, Objects::nonNull);
@@ -60,11 +62,11 @@ class HealthProbesIT {
 
     private String probeLivenessWhileDraining() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir);
-                MemberChannel one = node(gateway, 1)) {
+                MemberChannel channel = node(gateway, 1)) {
             ConsoleProbes probes = new ConsoleProbes(gateway);
             assertThat(probes.ready()).isEqualTo("200 ok");
-            register(one, 1, 1);
-            HeartbeatStream open = new HeartbeatStream(one, 1, 1);
+            register(channel, 1, 1);
+            HeartbeatStream open = new HeartbeatStream(channel, 1, 1);
             assertThat(open.reply().get().getStatus()).isEqualTo("acknowledged");
 
             CompletableFuture<Void> shutdown = CompletableFuture.runAsync(gateway::close);

@@ -4,7 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.RawHttp2;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;
@@ -20,11 +20,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Many streams of one member that stay open, each of {@value #TO_A_CONNECTION} to a connection, by a client that grants
- * no window for replies (RFC 9113 §6.9.2: an initial window of 0) unless it is told to. Used by one thread.
+ * Opens many gRPC streams with one client's credentials and keeps them open. Each connection carries up to
+ * {@value #STREAMS_PER_CONNECTION} streams. By default, the client advertises an initial flow-control window of 0 (RFC
+ * 9113 §6.9.2), so the gateway cannot send replies. Not thread-safe.
  */
 final class HeldStreams implements AutoCloseable {
-    static final int TO_A_CONNECTION = 100;
+    static final int STREAMS_PER_CONNECTION = 100;
 
     private static final int INITIAL_WINDOW_SIZE = 4;
     private static final int FRAME_BYTES = 16_384;
@@ -33,163 +34,179 @@ final class HeldStreams implements AutoCloseable {
     private static final int PREFIX_BYTES = 5;
 
     private final RunningGateway gateway;
-    private final Member member;
-    private final List<Held> connections = new ArrayList<>();
-    private final Map<String, Integer> ends = new TreeMap<>();
+    private final DevCredentials credentials;
+    private final List<Connection> connections = new ArrayList<>();
+    private final Map<String, Integer> closeReasons = new TreeMap<>();
     private int opened;
 
-    HeldStreams(RunningGateway gateway, Member member) {
+    HeldStreams(RunningGateway gateway, DevCredentials credentials) {
         this.gateway = gateway;
-        this.member = member;
+        this.credentials = credentials;
     }
 
-    /** One connection, its streams that are open, and what decodes the gateway's headers on it. */
-    private static final class Held {
+    /** A connection with its open streams and its HPACK decoder. */
+    private static final class Connection {
         private final RawHttp2 wire;
         private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
         private final Set<Integer> open = new HashSet<>();
-        private int begun;
-        private int unsettled;
+        private int streamCount;
+        private int pendingAcks;
 
-        Held(RawHttp2 wire) {
+        Connection(RawHttp2 wire) {
             this.wire = wire;
         }
     }
 
-    /** What a stream opens with. */
-    record Opening(String method, Map<String, String> headers, byte[] message, boolean isWhole, int window) {
-        /** With a request that is whole, so that nothing more of it comes, and no window. */
-        static Opening asking(String method, Map<String, String> headers, byte[] message) {
-            return new Opening(method, headers, message, true, NO_WINDOW);
+    /** The request that opens a stream, and the flow-control window that the client advertises. */
+    record StreamSpec(String method, Map<String, String> headers, byte[] message, boolean halfClose, int window) {
+        /** Returns a spec that sends one request and half-closes the stream. The flow-control window is 0. */
+        static StreamSpec halfClosed(String method, Map<String, String> headers, byte[] message) {
+            return new StreamSpec(method, headers, message, true, NO_WINDOW);
         }
 
-        /** With a first request, after which others may come, and no window. */
-        static Opening talking(String method, Map<String, String> headers, byte[] message) {
-            return new Opening(method, headers, message, false, NO_WINDOW);
+        /** Returns a spec that sends one request without half-closing the stream. The flow-control window is 0. */
+        static StreamSpec leftOpen(String method, Map<String, String> headers, byte[] message) {
+            return new StreamSpec(method, headers, message, false, NO_WINDOW);
         }
 
-        /** The same by a client that grants so much, and reads nothing. */
-        Opening withWindow(int bytes) {
-            return new Opening(method, headers, message, isWhole, bytes);
+        /**
+         * Returns a copy of this spec that advertises a flow-control window of {@code bytes}. The client never extends
+         * the window.
+         */
+        StreamSpec withWindow(int bytes) {
+            return new StreamSpec(method, headers, message, halfClose, bytes);
         }
     }
 
-    /** Opens as many more, and returns once the gateway has seen them all. */
-    void open(Opening opening, int count) throws Exception {
-        byte[] headers = RawHttp2.call(opening.method(), opening.headers());
-        byte[] message = ByteBuffer.allocate(PREFIX_BYTES + opening.message().length)
+    /** Opens {@code count} more streams, and returns once the gateway has received all of them. */
+    void open(StreamSpec spec, int count) throws Exception {
+        byte[] headers = RawHttp2.call(spec.method(), spec.headers());
+        byte[] message = ByteBuffer.allocate(PREFIX_BYTES + spec.message().length)
                 .put((byte) 0)
-                .putInt(opening.message().length)
-                .put(opening.message())
+                .putInt(spec.message().length)
+                .put(spec.message())
                 .array();
         for (int left = count; left > 0; ) {
-            Held held = connection(opening.window());
-            int now = Math.min(left, TO_A_CONNECTION - held.begun);
-            for (int i = 0; i < now; i++) {
-                int stream = 2 * held.begun++ + 1;
-                held.open.add(stream);
-                held.wire.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers);
-                data(held, stream, message, opening.isWhole());
+            Connection connection = connection(spec.window());
+            int batchSize = Math.min(left, STREAMS_PER_CONNECTION - connection.streamCount);
+            for (int i = 0; i < batchSize; i++) {
+                int stream = 2 * connection.streamCount++ + 1;
+                connection.open.add(stream);
+                connection.wire.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers);
+                sendData(connection, stream, message, spec.halfClose());
             }
-            opened += now;
-            left -= now;
-            settle(held);
+            opened += batchSize;
+            left -= batchSize;
+            drain(connection);
         }
     }
 
-    /** Keeps to the frame size and the window that a connection begins with (RFC 9113 §4.2, §6.9.2). */
-    private void data(Held held, int stream, byte[] message, boolean isWhole) throws IOException, Http2Exception {
+    /**
+     * Sends a message as DATA frames, without exceeding HTTP/2's default frame size or connection window (RFC 9113
+     * §4.2, §6.9.2).
+     */
+    private void sendData(Connection connection, int stream, byte[] message, boolean halfClose)
+            throws IOException, Http2Exception {
         for (int from = 0; from < message.length; from += FRAME_BYTES) {
             int to = Math.min(message.length, from + FRAME_BYTES);
-            int flags = isWhole && to == message.length ? RawHttp2.END_STREAM : 0;
-            held.wire.frame(RawHttp2.DATA, flags, stream, Arrays.copyOfRange(message, from, to));
+            int flags = halfClose && to == message.length ? RawHttp2.END_STREAM : 0;
+            connection.wire.frame(RawHttp2.DATA, flags, stream, Arrays.copyOfRange(message, from, to));
         }
-        if (message.length * TO_A_CONNECTION > WINDOW_BYTES) {
-            settle(held);
+        if (message.length * STREAMS_PER_CONNECTION > WINDOW_BYTES) {
+            drain(connection);
         }
     }
 
-    /** Sends this on every open stream. */
-    void say(byte[] messages) throws IOException, Http2Exception {
-        for (Held held : connections) {
-            for (int stream : held.open) {
-                held.wire.frame(RawHttp2.DATA, 0, stream, messages);
+    /** Sends the given messages on every open stream. */
+    void sendOnAll(byte[] messages) throws IOException, Http2Exception {
+        for (Connection connection : connections) {
+            for (int stream : connection.open) {
+                connection.wire.frame(RawHttp2.DATA, 0, stream, messages);
             }
-            settle(held);
+            drain(connection);
         }
     }
 
-    private Held connection(int window) throws Exception {
-        if (!connections.isEmpty() && connections.get(connections.size() - 1).begun < TO_A_CONNECTION) {
+    private Connection connection(int window) throws Exception {
+        if (!connections.isEmpty() && connections.get(connections.size() - 1).streamCount < STREAMS_PER_CONNECTION) {
             return connections.get(connections.size() - 1);
         }
         return connect(window);
     }
 
-    private Held connect(int window) throws Exception {
-        Held held = new Held(new RawHttp2(gateway, member));
+    private Connection connect(int window) throws Exception {
+        Connection connection = new Connection(new RawHttp2(gateway, credentials));
         byte[] settings = ByteBuffer.allocate(6)
                 .putShort((short) INITIAL_WINDOW_SIZE)
                 .putInt(window)
                 .array();
-        held.wire.raw(RawHttp2.PREFACE).frame(RawHttp2.SETTINGS, 0, 0, settings).flush();
-        held.unsettled++;
-        connections.add(held);
-        return held;
+        connection
+                .wire
+                .raw(RawHttp2.PREFACE)
+                .frame(RawHttp2.SETTINGS, 0, 0, settings)
+                .flush();
+        connection.pendingAcks++;
+        connections.add(connection);
+        return connection;
     }
 
-    /** Takes in all that came, on all connections. */
-    void settle() throws IOException, Http2Exception {
-        for (Held held : connections) {
-            settle(held);
+    /** Reads all pending frames on all connections. */
+    void drain() throws IOException, Http2Exception {
+        for (Connection connection : connections) {
+            drain(connection);
         }
     }
 
-    private void settle(Held held) throws IOException, Http2Exception {
-        held.wire.frame(RawHttp2.SETTINGS, 0, 0, new byte[0]).flush(); // pings would soon be too many
-        for (held.unsettled++; held.unsettled > 0; ) {
-            RawHttp2.Frame frame = held.wire.read();
+    private void drain(Connection connection) throws IOException, Http2Exception {
+        // Send an empty SETTINGS frame and read until its ACK arrives. A PING would serve the same purpose, but the
+        // gateway limits how often a client may ping.
+        connection.wire.frame(RawHttp2.SETTINGS, 0, 0, new byte[0]).flush();
+        for (connection.pendingAcks++; connection.pendingAcks > 0; ) {
+            RawHttp2.Frame frame = connection.wire.read();
             if (frame.type() == RawHttp2.SETTINGS && (frame.flags() & RawHttp2.ACK) != 0) {
-                held.unsettled--;
+                connection.pendingAcks--;
             }
             if (frame.type() == RawHttp2.GO_AWAY) {
-                throw new AssertionError("cut off: " + new String(frame.payload(), StandardCharsets.ISO_8859_1));
+                throw new AssertionError(
+                        "the gateway sent GOAWAY: " + new String(frame.payload(), StandardCharsets.ISO_8859_1));
             }
             if (frame.type() == RawHttp2.HEADERS) {
                 Http2Headers headers =
-                        held.decoder.decodeHeaders(frame.stream(), Unpooled.wrappedBuffer(frame.payload()));
-                if ((frame.flags() & RawHttp2.END_STREAM) != 0 && held.open.remove(frame.stream())) {
-                    ends.merge(RawHttp2.codeAndReason(headers), 1, Integer::sum);
+                        connection.decoder.decodeHeaders(frame.stream(), Unpooled.wrappedBuffer(frame.payload()));
+                if ((frame.flags() & RawHttp2.END_STREAM) != 0 && connection.open.remove(frame.stream())) {
+                    closeReasons.merge(RawHttp2.codeAndReason(headers), 1, Integer::sum);
                 }
-            } else if (frame.type() == RawHttp2.RST_STREAM && held.open.remove(frame.stream())) {
-                ends.merge("reset", 1, Integer::sum);
+            } else if (frame.type() == RawHttp2.RST_STREAM && connection.open.remove(frame.stream())) {
+                closeReasons.merge("reset", 1, Integer::sum);
             }
         }
     }
 
-    /** How many were begun. */
+    /** Returns the total number of streams that were opened. */
     int opened() {
         return opened;
     }
 
-    /** How many the gateway has not ended. */
-    int held() {
-        return connections.stream().mapToInt(held -> held.open.size()).sum();
+    /** Returns the number of streams that the gateway has not closed. */
+    int stillOpen() {
+        return connections.stream()
+                .mapToInt(connection -> connection.open.size())
+                .sum();
     }
 
-    /** How the others ended: code, reason, and how many. */
-    Map<String, Integer> ends() {
-        return ends;
+    /** Returns how many streams the gateway has closed, grouped by status code and error reason. */
+    Map<String, Integer> closeReasons() {
+        return closeReasons;
     }
 
-    static Entry<String, String> bearer(Member member) {
-        return Map.entry("authorization", "Bearer " + member.token());
+    static Entry<String, String> bearer(DevCredentials credentials) {
+        return Map.entry("authorization", "Bearer " + credentials.token());
     }
 
     @Override
     public void close() throws IOException {
-        for (Held held : connections) {
-            held.wire.close();
+        for (Connection connection : connections) {
+            connection.wire.close();
         }
     }
 }

@@ -34,13 +34,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A gateway on IPv6 alone, and nodes there: brackets where a port follows, none where the address stands alone.
- *
- * <p>Planted bugs: no brackets in the ready line; none in the console's address.
+ * Tests a gateway and nodes that use only IPv6. Wherever the gateway reports an IPv6 address, the address must be in
+ * brackets if a port follows, and without brackets otherwise.
  */
 class Ipv6IT {
     @Test
-    void eachAddress_canBeConnectedToAsItIsWritten(@TempDir Path dir) throws Exception {
+    void everyReportedAddress_isUsableAsWritten(@TempDir Path dir) throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, "--host", "[0:0::1]");
                 GatewayClient client = GatewayClient.builder()
                         .target(gateway.target())
@@ -49,23 +48,23 @@ class Ipv6IT {
                         .deadline(Duration.ofSeconds(60))
                         .build();
                 NodeSession session = client.register(NodeDescription.of("[0:0::1]", gateway.port()));
-                MemberChannel older = NodeCalls.node(gateway, 2)) {
+                MemberChannel legacy = NodeCalls.node(gateway, 2)) {
             assertThat(gateway.target()).isEqualTo("[::1]:" + gateway.port());
-            assertThat(gateway.console()).startsWith("https://[::1]:");
+            assertThat(gateway.consoleUrl()).startsWith("https://[::1]:");
             assertThat(session.nodeId()).isEqualTo(1);
 
-            register(older.channel(), "[FD00:0::7]");
+            register(legacy.channel(), "[FD00:0::7]");
             assertThat(client.nodes().nodes()).extracting(Node::host).containsExactly("::1", "fd00::7");
-            assertThat(nodes(older.channel()))
+            assertThat(nodes(legacy.channel()))
                     .extracting(NodeInfo::getIpAddress)
                     .containsExactly("::1", "fd00::7");
             Node self = client.nodes().nodes().get(0);
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(self.host(), self.port()));
             }
-            assertRefused(older.channel(), "fd00::7%eth0", "no zone, but on a link-local address, fe80::/10");
-            assertRefused(older.channel(), "fd00:::7", "an IP address or a host name");
-            assertRefused(older.channel(), "10.0.0.7:5000", "an IP address or a host name");
+            assertRefused(legacy.channel(), "fd00::7%eth0", "no IPv6 zone; only link-local addresses may have a zone");
+            assertRefused(legacy.channel(), "fd00:::7", "an IP address or a host name");
+            assertRefused(legacy.channel(), "10.0.0.7:5000", "an IP address or a host name");
 
             assertConsoleWorks(gateway);
             assertThat(new AuditLines(gateway.dataDir()).of("change"))
@@ -78,17 +77,20 @@ class Ipv6IT {
         }
     }
 
-    /** Its own name as a browser has it, which is also what it compares a form's origin with. */
+    /**
+     * Asserts that signing in to the console works over IPv6. The console compares its own address with the
+     * {@code Origin} header of each form submission, so it must format that address as browsers do.
+     */
     private static void assertConsoleWorks(InProcessGateway gateway) throws Exception {
-        HttpRequest form = HttpRequest.newBuilder(URI.create(gateway.console() + "/signin"))
-                .header("Origin", gateway.console())
+        HttpRequest form = HttpRequest.newBuilder(URI.create(gateway.consoleUrl() + "/signin"))
+                .header("Origin", gateway.consoleUrl())
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(HttpRequest.BodyPublishers.ofString("user=admin&password=wrong"))
                 .build();
         assertThat(ConsoleHttp.client(gateway)
                         .send(form, HttpResponse.BodyHandlers.discarding())
                         .statusCode())
-                .as("the password is wrong, not the origin")
+                .as("the request is refused for its password, not for its origin")
                 .isEqualTo(401);
         ConsoleHttp console = new ConsoleHttp(gateway);
         assertThat(console.signIn("admin", gateway.consolePassword())).isEqualTo(303);
@@ -110,7 +112,7 @@ class Ipv6IT {
                 .getNodesList();
     }
 
-    /** Under the bare name, as nodes in the field call. */
+    /** Calls the method as legacy clients do, using the service name without its protobuf package. */
     private static <Q, A> A call(Channel channel, MethodDescriptor<Q, A> method, Q request) {
         MethodDescriptor<Q, A> bare = method.toBuilder()
                 .setFullMethodName("GatewayService/" + method.getBareMethodName())
@@ -123,6 +125,6 @@ class Ipv6IT {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT))
-                .hasMessageEndingWith("ip_address: (expected: " + expected + ")");
+                .hasMessageEndingWith("ip_address: invalid address (expected: " + expected + ")");
     }
 }

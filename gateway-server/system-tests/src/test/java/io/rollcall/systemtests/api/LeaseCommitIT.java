@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.api;
 
-import static io.rollcall.systemtests.harness.NodeCalls.beat;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,8 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * T2, D2: a lease ends with the commit of its expiry. It once ended when that was decided: with a commit that failed,
- * the node was told {@code not_found}, could not register, and was acknowledged again after a restart.
+ * Tests guarantees T2 and D2: a node's lease expiry takes effect only after the expiry has been committed to the store.
+ *
+ * <p>If the expiry took effect earlier, a failed commit would cause two problems. First, the node's heartbeats would
+ * get {@code not_found}, but the node could not register again while the store is failing. Second, the supposedly
+ * expired session would be valid again after a gateway restart.
  */
 class LeaseCommitIT {
     private static final String[] SHORT_LEASES = {"--heartbeat-interval", "200ms", "--node-timeout", "5s"};
@@ -45,7 +48,7 @@ class LeaseCommitIT {
         return gateway;
     }
 
-    private static Future<HeartbeatResponse> unary(MemberChannel channel) {
+    private static Future<HeartbeatResponse> sendUnaryHeartbeat(MemberChannel channel) {
         return GatewayServiceGrpc.newFutureStub(channel.channel())
                 .withDeadlineAfter(JvmSetup.TIMEOUT)
                 .heartbeat(HeartbeatRequest.newBuilder()
@@ -65,8 +68,11 @@ class LeaseCommitIT {
                 .toList();
     }
 
-    /** Lets the node's lease run out, and waits until the store holds the commit of its expiry. */
-    private void awaitExpirysCommit(InProcessGateway gateway) {
+    /**
+     * Advances the clock until the node's lease expires. Then waits until the gateway's commit of that expiry is
+     * blocked in the store.
+     */
+    private void awaitBlockedExpiry(InProcessGateway gateway) {
         gateway.elapse(Duration.ofMillis(4_999));
         faults.hold();
         gateway.clock().jump(Duration.ofMillis(2));
@@ -74,45 +80,46 @@ class LeaseCommitIT {
     }
 
     @Test
-    void d2_t2_t4_aBeatDuringAnExpiryThatFails_waits_isAcknowledged_andIsSoAfterARestart() throws Exception {
+    void d2_t2_t4_aHeartbeatDuringAFailingExpiry_waitsAndIsAcknowledged_andTheSessionSurvivesARestart()
+            throws Exception {
         try (InProcessGateway gateway = start();
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 11);
-            awaitExpirysCommit(gateway);
-            Future<HeartbeatResponse> byCall = unary(one);
-            Future<HeartbeatResponse> byStream = new HeartbeatStream(one, 1, 11).reply();
-            assertThat(statuses(one)).as("reads do not wait").containsExactly("suspected");
-            assertThat(byCall).isNotDone();
-            assertThat(byStream).isNotDone();
+                MemberChannel channel = node(gateway, 1)) {
+            register(channel, 1, 11);
+            awaitBlockedExpiry(gateway);
+            Future<HeartbeatResponse> unaryReply = sendUnaryHeartbeat(channel);
+            Future<HeartbeatResponse> streamReply = new HeartbeatStream(channel, 1, 11).reply();
+            assertThat(statuses(channel)).as("reads do not wait for the commit").containsExactly("suspected");
+            assertThat(unaryReply).isNotDone();
+            assertThat(streamReply).isNotDone();
             faults.setFailing(true);
             faults.release();
-            assertThat(byCall.get().getStatus()).isEqualTo("acknowledged");
-            assertThat(byStream.get().getStatus()).isEqualTo("acknowledged");
-            assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-        } // The store still fails, so the shutdown cannot commit anything.
+            assertThat(unaryReply.get().getStatus()).isEqualTo("acknowledged");
+            assertThat(streamReply.get().getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(channel, 1, 11).getStatus()).isEqualTo("acknowledged");
+        } // The store is still failing here, so the gateway cannot commit anything as it shuts down.
         try (InProcessGateway gateway = InProcessGateway.start(dir);
-                MemberChannel one = node(gateway, 1)) {
-            assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-            await().until(() -> statuses(one).equals(List.of("active")));
+                MemberChannel channel = node(gateway, 1)) {
+            assertThat(heartbeat(channel, 1, 11).getStatus()).isEqualTo("acknowledged");
+            await().until(() -> statuses(channel).equals(List.of("active")));
         }
     }
 
     @Test
-    void t2_aBeatDuringAnExpiryThatIsCommitted_isToldSo_andNotBefore() throws Exception {
+    void t2_aHeartbeatDuringAnExpiry_getsNotFound_onlyAfterTheCommit() throws Exception {
         try (InProcessGateway gateway = start();
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 11);
-            awaitExpirysCommit(gateway);
-            Future<HeartbeatResponse> byCall = unary(one);
-            Future<HeartbeatResponse> byStream = new HeartbeatStream(one, 1, 11).reply();
-            assertThat(statuses(one)).containsExactly("suspected");
-            assertThat(byCall).isNotDone();
+                MemberChannel channel = node(gateway, 1)) {
+            register(channel, 1, 11);
+            awaitBlockedExpiry(gateway);
+            Future<HeartbeatResponse> unaryReply = sendUnaryHeartbeat(channel);
+            Future<HeartbeatResponse> streamReply = new HeartbeatStream(channel, 1, 11).reply();
+            assertThat(statuses(channel)).containsExactly("suspected");
+            assertThat(unaryReply).isNotDone();
             faults.release();
-            for (Future<HeartbeatResponse> reply : List.of(byCall, byStream)) {
+            for (Future<HeartbeatResponse> reply : List.of(unaryReply, streamReply)) {
                 assertThat(reply.get().getStatus()).isEqualTo("not_found");
                 assertThat(reply.get().getEnded()).isEqualTo(SessionEnd.EXPIRED);
             }
-            assertThat(statuses(one)).containsExactly("failed");
+            assertThat(statuses(channel)).containsExactly("failed");
         }
     }
 }

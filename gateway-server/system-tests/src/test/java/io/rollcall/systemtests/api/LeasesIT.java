@@ -14,8 +14,8 @@ import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -45,18 +45,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Leases over real sockets. The default tests move a frozen clock, so their bounds are exact. The long tests use real
- * time: a stopped gateway, a wall clock that jumps, a killed node and a silent one. Only these are repeated on etcd,
- * where a moved clock would also expire the gateway's own lease.
+ * Tests node leases over real sockets.
+ *
+ * <p>The default tests freeze the gateway's clock and advance it manually, so they can check exact times. The tests
+ * tagged {@code long} use real time, and cover a paused gateway, a wall clock that jumps, a killed node and a node that
+ * stops sending heartbeats. Only the real-time tests also run on etcd, because advancing the clock would expire the
+ * gateway's own etcd lease.
  */
 class LeasesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration SUSPECT_AFTER = Duration.ofMillis(750);
     private static final Duration SWEEP = Duration.ofMillis(100);
-    private static final Duration MOMENT = Duration.ofMillis(1);
+    private static final Duration TICK = Duration.ofMillis(1);
     private static final String[] SHORT_TIMES = {"--node-timeout", "2s", "--heartbeat-interval", "300ms"};
 
-    private static InProcessGateway frozen(Path dir, String... options) throws IOException {
+    private static InProcessGateway startFrozen(Path dir, String... options) throws IOException {
         InProcessGateway gateway = InProcessGateway.start(dir, options);
         gateway.clock().freeze();
         return gateway;
@@ -64,26 +67,26 @@ class LeasesIT {
 
     @Test
     @Tag("quick")
-    void t1_t2_aSilentNode_isSuspected_andExpiresOnTime_forGood(@TempDir Path dir) throws Exception {
-        try (InProcessGateway gateway = frozen(dir, SHORT_TIMES);
+    void t1_t2_aSilentNode_isSuspected_thenExpiresOnTimeAndPermanently(@TempDir Path dir) throws Exception {
+        try (InProcessGateway gateway = startFrozen(dir, SHORT_TIMES);
                 MemberChannel node = NodeCalls.node(gateway, 1)) {
             register(node, 1);
-            gateway.elapse(SUSPECT_AFTER.minus(MOMENT));
+            gateway.elapse(SUSPECT_AFTER.minus(TICK));
             assertThat(status(node, 1)).isEqualTo("active");
-            gateway.elapse(MOMENT.multipliedBy(2));
+            gateway.elapse(TICK.multipliedBy(2));
             assertThat(status(node, 1)).isEqualTo("suspected");
 
-            assertThat(beat(node, 1).getStatus()).isEqualTo("acknowledged");
-            gateway.elapse(MOMENT);
+            assertThat(heartbeat(node, 1).getStatus()).isEqualTo("acknowledged");
+            gateway.elapse(TICK);
             assertThat(status(node, 1)).isEqualTo("active");
 
-            gateway.elapse(TIMEOUT.minus(MOMENT.multipliedBy(2)));
+            gateway.elapse(TIMEOUT.minus(TICK.multipliedBy(2)));
             assertThat(status(node, 1)).as("just before the timeout").isEqualTo("suspected");
-            gateway.clock().jump(MOMENT.multipliedBy(2));
+            gateway.clock().jump(TICK.multipliedBy(2));
             await("the periodic sweep to expire the node")
                     .until(() -> status(node, 1).equals("failed"));
 
-            assertThat(beat(node, 1).getStatus()).isEqualTo("not_found");
+            assertThat(heartbeat(node, 1).getStatus()).isEqualTo("not_found");
             assertThatThrownBy(() -> register(node, 1))
                     .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> assertThat(
                                     refused.getStatus().getCode())
@@ -96,46 +99,49 @@ class LeasesIT {
     void t1_aBrokenStream_makesItsNodeSuspected_afterTheGracePeriod(@TempDir Path dir) throws Exception {
         Duration grace = Duration.ofSeconds(2);
         try (InProcessGateway gateway =
-                        frozen(dir, "--node-timeout", "1d", "--suspect-after", "1d", "--stream-grace", "2s");
-                MemberChannel witness = NodeCalls.node(gateway, 2)) {
+                        startFrozen(dir, "--node-timeout", "1d", "--suspect-after", "1d", "--stream-grace", "2s");
+                MemberChannel observer = NodeCalls.node(gateway, 2)) {
             try (MemberChannel node = NodeCalls.node(gateway, 1)) {
                 register(node, 1);
                 assertThat(new HeartbeatStream(node, 1, 1).reply().get().getStatus())
                         .isEqualTo("acknowledged");
             }
-            gateway.elapse(grace.minus(MOMENT));
-            assertThat(status(witness, 1)).isEqualTo("active");
+            gateway.elapse(grace.minus(TICK));
+            assertThat(status(observer, 1)).isEqualTo("active");
 
-            // The grace period begins only when the gateway notices that the stream has broken.
+            // A node is marked as suspected once a grace period has passed after its heartbeat stream breaks. That
+            // period begins only when the gateway notices the break, so keep advancing the clock until the node is
+            // suspected.
             await("the node to be suspected").until(() -> {
                 gateway.elapse(grace);
-                return status(witness, 1).equals("suspected");
+                return status(observer, 1).equals("suspected");
             });
         }
     }
 
     @Test
     void t3_stepsOfTheWallClock_changeNoLeaseTermOrRevision(@TempDir Path dir) throws Exception {
-        try (InProcessGateway gateway = frozen(dir, SHORT_TIMES);
-                MemberChannel node = earlier(gateway, gateway.certs().namespace("alpha"), 1)) {
+        try (InProcessGateway gateway = startFrozen(dir, SHORT_TIMES);
+                MemberChannel node = withBackdatedToken(gateway, gateway.certs().namespace("alpha"), 1)) {
             register(node, 1);
-            NodeCalls.lead(node, 1, 1, 7);
-            Beating beating = new Beating(node);
-            long revision = beating.once().getRevision();
+            NodeCalls.reportLeader(node, 1, 1, 7);
+            HeartbeatLoop heartbeats = new HeartbeatLoop(node);
+            long revision = heartbeats.once().getRevision();
             for (int hours : new int[] {1, -1, -1, 1}) {
-                Duration before = offset(node);
+                Duration before = wallClockOffset(node);
                 gateway.clock().stepWallClock(Duration.ofHours(hours));
-                assertThat(offset(node).minus(before)).isCloseTo(Duration.ofHours(hours), Duration.ofMinutes(5));
-                gateway.elapse(SUSPECT_AFTER.minus(MOMENT));
-                assertThat(beating.once().getRevision()).isEqualTo(revision);
+                assertThat(wallClockOffset(node).minus(before))
+                        .isCloseTo(Duration.ofHours(hours), Duration.ofMinutes(5));
+                gateway.elapse(SUSPECT_AFTER.minus(TICK));
+                assertThat(heartbeats.once().getRevision()).isEqualTo(revision);
                 assertThat(leader(node).getTerm()).isEqualTo(7);
                 assertThat(leader(node).getLeader().getNodeId()).isEqualTo(1);
             }
 
             gateway.clock().stepWallClock(Duration.ofHours(-1));
-            gateway.elapse(TIMEOUT.minus(MOMENT));
+            gateway.elapse(TIMEOUT.minus(TICK));
             assertThat(status(node, 1)).isEqualTo("suspected");
-            gateway.elapse(MOMENT.multipliedBy(2));
+            gateway.elapse(TICK.multipliedBy(2));
             assertThat(status(node, 1)).isEqualTo("failed");
         }
     }
@@ -143,21 +149,26 @@ class LeasesIT {
     @Test
     void t4_aPauseOfTheGateway_doesNotCountAgainstLeases(@TempDir Path dir) throws Exception {
         Duration half = TIMEOUT.dividedBy(2);
-        try (InProcessGateway gateway = frozen(dir, SHORT_TIMES);
+        try (InProcessGateway gateway = startFrozen(dir, SHORT_TIMES);
                 MemberChannel returning = NodeCalls.node(gateway, 1);
                 MemberChannel silent = NodeCalls.node(gateway, 2)) {
             register(returning, 1);
             register(silent, 2);
             gateway.elapse(half);
 
-            gateway.clock().jump(TIMEOUT.multipliedBy(100)); // The pause begins when the next sweep is due.
-            gateway.elapse(half.minus(SWEEP).minus(MOMENT));
+            // Simulate a long pause of the gateway process. A pause does not count against leases. However, the gateway
+            // treats the pause as starting only when its next periodic lease check was due. The leases are therefore
+            // still charged for one check interval (SWEEP).
+            gateway.clock().jump(TIMEOUT.multipliedBy(100));
+            gateway.elapse(half.minus(SWEEP).minus(TICK));
             assertThat(status(silent, 2)).isEqualTo("suspected");
-            assertThat(beat(returning, 1).getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(returning, 1).getStatus()).isEqualTo("acknowledged");
 
-            gateway.elapse(MOMENT.multipliedBy(2));
+            gateway.elapse(TICK.multipliedBy(2));
             assertThat(status(returning, 1)).isEqualTo("active");
-            assertThat(status(silent, 2)).as("the time before the pause counts").isEqualTo("failed");
+            assertThat(status(silent, 2))
+                    .as("the time before the pause counts against the lease")
+                    .isEqualTo("failed");
         }
     }
 
@@ -165,27 +176,28 @@ class LeasesIT {
     @Tag("long")
     @Tag("alone")
     @Tag("etcd")
-    void t4_aGatewayStoppedForLongerThanTheTimeout_expiresNobodyWhoKeptBeating(@TempDir Path dir) throws Exception {
+    void t4_aGatewayPausedForLongerThanTheTimeout_expiresNoNodeThatKeptSendingHeartbeats(@TempDir Path dir)
+            throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(dir, SHORT_TIMES);
                 Sessions sessions = new Sessions(gateway, 3)) {
-            sessions.awaitBeats();
+            sessions.awaitHeartbeats();
             long revision = sessions.revision();
 
-            gateway.process().stop();
+            gateway.process().pause();
             long stopped = System.nanoTime();
-            await("the stop to be longer than two timeouts")
+            await("the gateway to be paused for more than two node timeouts")
                     .until(() -> System.nanoTime() - stopped > 2 * TIMEOUT.toNanos());
             gateway.process().resume();
 
-            sessions.awaitBeats();
+            sessions.awaitHeartbeats();
             assertThat(sessions.registrations())
-                    .as("nobody had to register anew")
+                    .as("no node had to register again")
                     .hasSize(3);
             assertThat(sessions.nodes()).hasSize(3).noneMatch(node -> node.status() == NodeStatus.FAILED);
-            await("all to be active").untilAsserted(() -> assertThat(sessions.nodes())
+            await("all nodes to be active").untilAsserted(() -> assertThat(sessions.nodes())
                     .allMatch(node -> node.status() == NodeStatus.ACTIVE));
             assertThat(sessions.revision() - revision)
-                    .as("at the most, each was suspected and active again")
+                    .as("each node became suspected and active again at most once")
                     .isLessThanOrEqualTo(6);
         }
     }
@@ -194,36 +206,37 @@ class LeasesIT {
     @Tag("long")
     @Tag("alone")
     @Tag("etcd")
-    void t3_aWallClockThatJumpsAnHour_eitherWay_isNotNoticedByLeasesTermsAndRevisions(@TempDir Path dir)
-            throws Exception {
+    void t3_aWallClockJumpOfAnHour_inEitherDirection_affectsNoLeaseTermOrRevision(@TempDir Path dir) throws Exception {
         WallClock wallClock = new WallClock(dir);
         try (GatewayProcess gateway = GatewayBuilder.in(dir)
                 .options(SHORT_TIMES)
                 .options("--suspect-after", "2s")
                 .startProcess(new GatewayJvm().environment(wallClock.environment()))) {
             DevNamespace alpha = gateway.certs().namespace("alpha");
-            try (MemberChannel node = earlier(gateway, alpha, 1);
-                    MemberChannel silent = earlier(gateway, alpha, 2)) {
-                Beating beating = new Beating(node);
+            try (MemberChannel node = withBackdatedToken(gateway, alpha, 1);
+                    MemberChannel silent = withBackdatedToken(gateway, alpha, 2)) {
+                HeartbeatLoop heartbeats = new HeartbeatLoop(node);
                 register(node, 1);
-                NodeCalls.lead(node, 1, 1, 7);
-                long revision = beating.once().getRevision();
+                NodeCalls.reportLeader(node, 1, 1, 7);
+                long revision = heartbeats.once().getRevision();
                 for (Duration step : List.of(Duration.ofHours(1), Duration.ofHours(-1), Duration.ZERO)) {
                     wallClock.step(step);
-                    beating.until(() -> offset(node).minus(step).abs().compareTo(Duration.ofMinutes(5)) < 0);
-                    beating.forLongerThan(TIMEOUT);
-                    assertThat(beating.once().getRevision())
-                            .as("no change, with the clock at " + step)
+                    heartbeats.until(
+                            () -> wallClockOffset(node).minus(step).abs().compareTo(Duration.ofMinutes(5)) < 0);
+                    heartbeats.forLongerThan(TIMEOUT);
+                    assertThat(heartbeats.once().getRevision())
+                            .as("the revision with a wall clock offset of " + step)
                             .isEqualTo(revision);
                     assertThat(leader(node).getTerm()).isEqualTo(7);
                     assertThat(leader(node).getLeader().getNodeId()).isEqualTo(1);
                 }
-                // And time still passes for those who are silent, across a step.
-                long silence = System.nanoTime(); // first: its lease may run before the answer is here
+                // A node that sends no heartbeats must expire even if the wall clock jumps. Take the start time before
+                // registering, because the lease starts before the reply arrives.
+                long silentSince = System.nanoTime();
                 register(silent, 2);
                 wallClock.step(Duration.ofHours(-1));
-                beating.until(() -> nodes(node).getNodesList().stream().noneMatch(other -> other.getNodeId() == 2));
-                assertThat(Duration.ofNanos(System.nanoTime() - silence)).isGreaterThanOrEqualTo(TIMEOUT);
+                heartbeats.until(() -> nodes(node).getNodesList().stream().noneMatch(other -> other.getNodeId() == 2));
+                assertThat(Duration.ofNanos(System.nanoTime() - silentSince)).isGreaterThanOrEqualTo(TIMEOUT);
             }
         }
     }
@@ -232,7 +245,7 @@ class LeasesIT {
     @Tag("long")
     @Tag("alone")
     @Tag("etcd")
-    void t1_aKilledProcess_isSuspectedByItsBrokenStream_longBeforeItsSilenceWouldShowIt(@TempDir Path dir)
+    void t1_aKilledProcess_isSuspectedWhenItsStreamBreaks_withoutWaitingForMissedHeartbeats(@TempDir Path dir)
             throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(
                         dir,
@@ -248,16 +261,18 @@ class LeasesIT {
                 GatewayClient operator = client(gateway, operator(gateway))) {
             node.awaitLine("alpha/1: registered");
             Instant joined = node(operator, 1).lastSeen();
-            await("a heartbeat, and so a stream")
+            await("a heartbeat, which shows that the stream is open")
                     .until(() -> node(operator, 1).lastSeen().isAfter(joined.plusMillis(500)));
             long killed = System.nanoTime();
             node.kill();
-            await("it to be suspected").until(() -> node(operator, 1).status() == NodeStatus.SUSPECTED);
+            await("the node to be suspected").until(() -> node(operator, 1).status() == NodeStatus.SUSPECTED);
             Duration after = Duration.ofNanos(System.nanoTime() - killed);
             System.out.println("LeasesIT: a killed process was suspected after " + after.toMillis()
-                    + " ms (grace 1000 ms, silence would take 200 s)");
+                    + " ms (grace 1000 ms, suspect-after 200 s)");
             assertThat(after).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(20));
-            assertThat(operator.stats().failed()).as("suspected is not failed").isZero();
+            assertThat(operator.stats().failed())
+                    .as("a suspected node does not count as failed")
+                    .isZero();
         }
     }
 
@@ -270,24 +285,24 @@ class LeasesIT {
                 GatewayClient operator = client(gateway, operator(gateway));
                 MemberChannel silent = NodeCalls.node(gateway, 1)) {
             register(silent, 1);
-            long lastBeat = System.nanoTime();
-            assertThat(beat(silent, 1).getStatus()).isEqualTo("acknowledged");
-            await("it to fail")
+            long lastHeartbeat = System.nanoTime();
+            assertThat(heartbeat(silent, 1).getStatus()).isEqualTo("acknowledged");
+            await("the node to expire")
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> operator.stats().failed() == 1);
             long failed = System.nanoTime();
-            System.out.println("LeasesIT: silence to failed took " + (failed - lastBeat) / 1_000_000 + " ms (timeout "
-                    + TIMEOUT.toMillis() + " ms, sweep 100 ms)");
-            assertThat(Duration.ofNanos(failed - lastBeat)).isGreaterThanOrEqualTo(TIMEOUT);
-            assertThat(beat(silent, 1).getStatus()).isEqualTo("not_found");
+            System.out.println("LeasesIT: last heartbeat to expiry took " + (failed - lastHeartbeat) / 1_000_000
+                    + " ms (timeout " + TIMEOUT.toMillis() + " ms, sweep 100 ms)");
+            assertThat(Duration.ofNanos(failed - lastHeartbeat)).isGreaterThanOrEqualTo(TIMEOUT);
+            assertThat(heartbeat(silent, 1).getStatus()).isEqualTo("not_found");
         }
     }
 
-    private static String status(MemberChannel member, int id) {
+    private static String status(MemberChannel channel, int id) {
         GetNodesRequest all = GetNodesRequest.newBuilder()
                 .addAllStatuses(List.of("active", "suspected", "failed"))
                 .build();
-        return NodeCalls.stub(member).getNodes(all).getNodesList().stream()
+        return NodeCalls.stub(channel).getNodes(all).getNodesList().stream()
                 .filter(node -> node.getNodeId() == id)
                 .findFirst()
                 .orElseThrow()
@@ -312,9 +327,13 @@ class LeasesIT {
                 .orElseThrow();
     }
 
-    /** With a token that was good two hours ago, so that a gateway whose clock is an hour behind takes it. */
-    private static MemberChannel earlier(RunningGateway gateway, DevNamespace alpha, int id) throws Exception {
-        Member node = alpha.node(id);
+    /**
+     * Connects with a token that was issued two hours ago, so that the token is valid even if the gateway's clock is an
+     * hour behind.
+     */
+    private static MemberChannel withBackdatedToken(RunningGateway gateway, DevNamespace alpha, int id)
+            throws Exception {
+        DevCredentials node = alpha.node(id);
         String token = alpha.tokens()
                 .token(alpha.tokens()
                         .specFor(node.credential().certificate())
@@ -323,40 +342,40 @@ class LeasesIT {
         return new MemberChannel(gateway, node.credential(), token);
     }
 
-    private static void register(MemberChannel member, int id) {
-        NodeCalls.register(member, id, id);
+    private static void register(MemberChannel channel, int id) {
+        NodeCalls.register(channel, id, id);
     }
 
-    private static HeartbeatResponse beat(MemberChannel member, int id) {
-        return NodeCalls.beat(member, id, id);
+    private static HeartbeatResponse heartbeat(MemberChannel channel, int id) {
+        return NodeCalls.heartbeat(channel, id, id);
     }
 
-    private static GetNodesResponse nodes(MemberChannel member) {
-        return GatewayServiceGrpc.newBlockingStub(member.channel()).getNodes(GetNodesRequest.getDefaultInstance());
+    private static GetNodesResponse nodes(MemberChannel channel) {
+        return GatewayServiceGrpc.newBlockingStub(channel.channel()).getNodes(GetNodesRequest.getDefaultInstance());
     }
 
-    private static GetLeaderResponse leader(MemberChannel member) {
-        return GatewayServiceGrpc.newBlockingStub(member.channel()).getLeader(GetLeaderRequest.getDefaultInstance());
+    private static GetLeaderResponse leader(MemberChannel channel) {
+        return GatewayServiceGrpc.newBlockingStub(channel.channel()).getLeader(GetLeaderRequest.getDefaultInstance());
     }
 
-    /** How far the gateway's wall clock is from this process's. */
-    private static Duration offset(MemberChannel member) {
-        double there = GatewayServiceGrpc.newBlockingStub(member.channel())
+    /** Returns how far the gateway's wall clock is ahead of this process's wall clock. */
+    private static Duration wallClockOffset(MemberChannel channel) {
+        double gatewaySeconds = GatewayServiceGrpc.newBlockingStub(channel.channel())
                 .healthCheck(HealthCheckRequest.getDefaultInstance())
                 .getTimestamp();
-        return Duration.between(Instant.now(), Instant.ofEpochMilli((long) (there * 1000)));
+        return Duration.between(Instant.now(), Instant.ofEpochMilli((long) (gatewaySeconds * 1000)));
     }
 
-    /** Node 1 sends a heartbeat every 50 ms while the test waits, and each must be acknowledged. */
-    private record Beating(MemberChannel node) {
+    /** Sends a heartbeat for node 1 every 50 ms while the test waits, and asserts that each one is acknowledged. */
+    private record HeartbeatLoop(MemberChannel node) {
         HeartbeatResponse once() {
-            HeartbeatResponse answer = beat(node, 1);
-            assertThat(answer.getStatus()).isEqualTo("acknowledged");
-            return answer;
+            HeartbeatResponse reply = heartbeat(node, 1);
+            assertThat(reply.getStatus()).isEqualTo("acknowledged");
+            return reply;
         }
 
         void until(BooleanSupplier done) {
-            await("what the heartbeats are sent for").until(() -> {
+            await("a condition while sending heartbeats").until(() -> {
                 once();
                 return done.getAsBoolean();
             });
@@ -369,7 +388,10 @@ class LeasesIT {
         }
     }
 
-    /** Real sessions of alpha's first nodes, and what they were told. */
+    /**
+     * Uses the Java client to register nodes 1 to {@code count} in the namespace "alpha". Records each registration,
+     * including any re-registration.
+     */
     private static final class Sessions implements AutoCloseable {
         private final List<GatewayClient> clients = new ArrayList<>();
         private final List<Registration> registrations = new CopyOnWriteArrayList<>();
@@ -398,13 +420,13 @@ class LeasesIT {
         }
 
         long revision() {
-            return clients.get(0).nodes().at().number();
+            return clients.get(0).nodes().revision().number();
         }
 
-        /** Until each was heard after this moment. */
-        void awaitBeats() {
+        /** Waits until the gateway has received a new heartbeat from each node. */
+        void awaitHeartbeats() {
             Instant now = Instant.now();
-            await("a heartbeat of each").ignoreExceptions().untilAsserted(() -> assertThat(nodes())
+            await("a heartbeat from each node").ignoreExceptions().untilAsserted(() -> assertThat(nodes())
                     .hasSize(clients.size())
                     .allMatch(node -> node.lastSeen().isAfter(now)));
         }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -21,18 +21,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a scraper finds after a node was busy. */
+/** Tests the metrics that a scraper receives after a node has made some calls. */
 @Tag("quick")
 class MetricsIT {
     @TempDir
     private Path dir;
 
     @Test
-    void callsAndNamespaces_areToBeFound_andSoAreCallsOfMethodsThatAreNotServed() throws Exception {
+    void metrics_coverCallsAndNamespaces_includingCallsToUnknownMethods() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir)) {
-            Member member = gateway.certs().namespace("alpha").node(1);
-            try (MemberChannel channel = new MemberChannel(gateway, member.credential(), member.token());
-                    MemberChannel noToken = new MemberChannel(gateway, member.credential(), null)) {
+            DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
+            try (MemberChannel channel = new MemberChannel(gateway, credentials.credential(), credentials.token());
+                    MemberChannel noToken = new MemberChannel(gateway, credentials.credential(), null)) {
                 GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
                 stub.registerNode(RegisterNodeRequest.newBuilder()
                         .setNodeId(1)
@@ -40,31 +40,34 @@ class MetricsIT {
                         .setPort(5000)
                         .setIncarnation(11)
                         .build());
-                HeartbeatRequest beat = HeartbeatRequest.newBuilder()
+                HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
                         .setNodeId(1)
                         .setIncarnation(11)
                         .build();
                 for (int i = 0; i < 3; i++) {
-                    assertThat(stub.heartbeat(beat).getStatus()).isEqualTo("acknowledged");
+                    assertThat(stub.heartbeat(heartbeat).getStatus()).isEqualTo("acknowledged");
                 }
                 assertThatThrownBy(() -> GatewayServiceGrpc.newBlockingStub(noToken.channel())
-                                .heartbeat(beat))
+                                .heartbeat(heartbeat))
                         .isInstanceOf(StatusRuntimeException.class);
-                ServedMethods.Served register =
+                ServedMethods.ServedMethod register =
                         ServedMethods.of(channel.channel()).get(0);
-                ServedMethods.Served nothing = new ServedMethods.Served("no.Such/Method", register.descriptor());
-                assertThat(AnyCall.begin(channel.channel(), nothing, nothing.emptyRequest())
+                ServedMethods.ServedMethod unknownMethod =
+                        new ServedMethods.ServedMethod("no.Such/Method", register.descriptor());
+                assertThat(AnyCall.start(channel.channel(), unknownMethod, unknownMethod.emptyRequest())
                                 .code())
                         .isEqualTo(Status.Code.UNIMPLEMENTED);
             }
-            // Calls are counted a moment after their answers are here.
+            // Retry, because the gateway updates the call metrics only after it has sent the reply.
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .contains("rollcall_calls_total{code=\"OK\",method=\"rollcall.v1.GatewayService/Heartbeat\"} 3.0")
                     .contains("rollcall_calls_total{code=\"UNAUTHENTICATED\","
                             + "method=\"rollcall.v1.GatewayService/Heartbeat\"} 1.0")
                     .contains("rollcall_calls_total{code=\"UNIMPLEMENTED\",method=\"unknown\"} 1.0")
-                    .contains("rollcall_nodes_active{namespace=\"alpha\"} 1.0")
-                    .contains("rollcall_nodes_active{namespace=\"beta\"} 0.0")
+                    .contains("rollcall_nodes{namespace=\"alpha\",status=\"active\"} 1.0")
+                    .contains("rollcall_nodes{namespace=\"alpha\",status=\"suspected\"} 0.0")
+                    .contains("rollcall_nodes{namespace=\"alpha\",status=\"failed\"} 0.0")
+                    .contains("rollcall_nodes{namespace=\"beta\",status=\"active\"} 0.0")
                     .contains("rollcall_refusals_total{reason=\"TOKEN_MISSING\"} 1.0")
                     .contains("rollcall_refusals_total{reason=\"METHOD_UNKNOWN\"} 1.0")
                     .contains("rollcall_refusals_total{reason=\"NOT_PERMITTED\"} 0.0")

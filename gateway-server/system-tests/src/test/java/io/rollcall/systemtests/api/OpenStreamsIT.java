@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.reflection.v1.ServerReflectionRequest;
-import io.rollcall.devcerts.Member;
-import io.rollcall.server.watch.Follower;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.watch.Replay;
-import io.rollcall.systemtests.api.HeldStreams.Opening;
+import io.rollcall.server.watch.TestWatchClient;
+import io.rollcall.systemtests.api.HeldStreams.StreamSpec;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -36,28 +36,24 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /**
- * One member opens as many streams as it may, of each kind, and reads nothing, or as little as it must: it is refused
- * with RESOURCE_EXHAUSTED before the gateway's memory is, and another tenant is served all the while. The gateway has
- * 256 MiB of heap, as all in these tests.
- *
- * <p>Planted bugs, each as it was before: streams' replies not counted and gRPC's threshold of 32 KiB, with messages of
- * 64 KiB; calls without a cost; names of any length in health watches; requests that are whole but for their end not
- * counted.
+ * Tests an attack in which a client with valid credentials opens as many streams as possible, and reads few or none of
+ * the replies. Before running out of memory, the gateway must refuse further streams with RESOURCE_EXHAUSTED. The
+ * gateway must also keep serving another tenant. The gateway has a 256 MiB heap, as in all system tests.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(900)
 class OpenStreamsIT {
     private static final String SERVICE = "rollcall.v1.GatewayService/";
-    private static final String SLOWEST = "REGISTRATION_WITHOUT_END";
+    private static final String SLOWEST = "UNFINISHED_REGISTRATION";
     private static final int NODES = 5;
     private static final int MIB = 1 << 20;
 
     @TempDir
     private static Path dir;
 
-    private GatewayProcess small;
+    private GatewayProcess smallQuotaGateway;
 
-    /** What a stream is opened for. */
+    /** The kinds of stream that the attacker opens. */
     enum Kind {
         HEALTH_WATCH,
         REFLECTION,
@@ -65,17 +61,17 @@ class OpenStreamsIT {
         WATCH_READ,
         KEEP_ALIVE_UNREAD,
         HEARTBEAT_UNREAD,
-        REGISTRATION_WITHOUT_END;
+        UNFINISHED_REGISTRATION;
 
-        Opening opening(Map<String, String> token) {
-            byte[] beat = HeartbeatRequest.newBuilder()
+        StreamSpec streamSpec(Map<String, String> token) {
+            byte[] heartbeat = HeartbeatRequest.newBuilder()
                     .setNodeId(1)
                     .setIncarnation(1)
                     .build()
                     .toByteArray();
             return switch (this) {
                 case HEALTH_WATCH ->
-                    Opening.asking(
+                    StreamSpec.halfClosed(
                             "grpc.health.v1.Health/Watch",
                             Map.of("note", "x".repeat(3_000)),
                             HealthCheckRequest.newBuilder()
@@ -83,20 +79,21 @@ class OpenStreamsIT {
                                     .build()
                                     .toByteArray());
                 case REFLECTION ->
-                    Opening.talking(
+                    StreamSpec.leftOpen(
                             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
                             token,
                             ServerReflectionRequest.newBuilder()
                                     .setFileContainingSymbol("rollcall.v1.GatewayService")
                                     .build()
                                     .toByteArray());
-                case WATCH_UNREAD -> Opening.asking(SERVICE + "WatchNodes", token, new byte[0]);
+                case WATCH_UNREAD -> StreamSpec.halfClosed(SERVICE + "WatchNodes", token, new byte[0]);
                 case WATCH_READ ->
-                    Opening.asking(SERVICE + "WatchNodes", token, new byte[0]).withWindow(Integer.MAX_VALUE);
-                case KEEP_ALIVE_UNREAD -> Opening.talking(SERVICE + "KeepAlive", token, beat);
-                case HEARTBEAT_UNREAD -> Opening.asking(SERVICE + "Heartbeat", token, beat);
-                case REGISTRATION_WITHOUT_END ->
-                    Opening.talking(
+                    StreamSpec.halfClosed(SERVICE + "WatchNodes", token, new byte[0])
+                            .withWindow(Integer.MAX_VALUE);
+                case KEEP_ALIVE_UNREAD -> StreamSpec.leftOpen(SERVICE + "KeepAlive", token, heartbeat);
+                case HEARTBEAT_UNREAD -> StreamSpec.halfClosed(SERVICE + "Heartbeat", token, heartbeat);
+                case UNFINISHED_REGISTRATION ->
+                    StreamSpec.leftOpen(
                             SERVICE + "RegisterNode", token, registration(1, 40).toByteArray());
             };
         }
@@ -115,27 +112,33 @@ class OpenStreamsIT {
     }
 
     @BeforeAll
-    void startSmall() throws Exception {
-        small = start(dir.resolve("small"), "--quota-call-memory", "1MiB", "--quota-unread", "1MiB");
+    void startSmallQuotaGateway() throws Exception {
+        smallQuotaGateway =
+                start(dir.resolve("small"), "--quota-call-memory", "1MiB", "--quota-buffered-bytes", "1MiB");
     }
 
     @AfterAll
     void stop() {
-        small.close();
+        smallQuotaGateway.close();
     }
 
-    /** Some 75 KiB of nodes in each namespace: more than a window. */
-    private GatewayProcess start(Path where, String... options) throws Exception {
-        GatewayProcess gateway = GatewayBuilder.in(where)
+    /**
+     * Starts a gateway and registers about 75 KiB of node data in each namespace, so that a full node list exceeds the
+     * default HTTP/2 flow-control window.
+     */
+    private GatewayProcess start(Path directory, String... options) throws Exception {
+        GatewayProcess gateway = GatewayBuilder.in(directory)
                 .options(options)
-                .options(
-                        GatewayBuilder.NO_RATE_LIMITS) // Only memory may refuse a stream, however fast they are opened.
-                .options("--ping-interval", "1h") // The streams' client answers no pings.
-                .options("--node-timeout", "1d", "--suspect-after", "1d") // Only one node sends heartbeats.
+                // Disable rate limits, so that streams are refused only because of the memory quotas.
+                .options(GatewayBuilder.NO_RATE_LIMITS)
+                // Avoid keepalive pings, because HeldStreams does not acknowledge them.
+                .options("--keepalive-interval", "1h")
+                // Most nodes in this test send no heartbeats and must not expire.
+                .options("--node-timeout", "1d", "--suspect-after", "1d")
                 .startProcess();
         for (String namespace : new String[] {"alpha", "beta"}) {
             for (int node = 1; node <= NODES; node++) {
-                try (MemberChannel channel = member(gateway, namespace, node)) {
+                try (MemberChannel channel = connect(gateway, namespace, node)) {
                     var unused = stub(channel).registerNode(registration(node, 15));
                 }
             }
@@ -143,29 +146,29 @@ class OpenStreamsIT {
         return gateway;
     }
 
-    private static Member attacker(GatewayProcess gateway) {
+    private static DevCredentials attacker(GatewayProcess gateway) {
         return gateway.certs().namespace("alpha").node(1);
     }
 
-    private static Opening opening(Kind kind, GatewayProcess gateway) throws IOException {
-        return kind.opening(Map.ofEntries(HeldStreams.bearer(attacker(gateway))));
+    private static StreamSpec streamSpec(Kind kind, GatewayProcess gateway) throws IOException {
+        return kind.streamSpec(Map.ofEntries(HeldStreams.bearer(attacker(gateway))));
     }
 
-    private static MemberChannel member(GatewayProcess gateway, String namespace, int node) throws Exception {
-        Member member = gateway.certs().namespace(namespace).node(node);
-        return new MemberChannel(gateway, member.credential(), member.token());
+    private static MemberChannel connect(GatewayProcess gateway, String namespace, int node) throws Exception {
+        DevCredentials credentials = gateway.certs().namespace(namespace).node(node);
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private static GatewayServiceBlockingStub stub(MemberChannel channel) {
         return GatewayServiceGrpc.newBlockingStub(channel.channel()).withDeadlineAfter(JvmSetup.TIMEOUT);
     }
 
-    /** A watch with its snapshot, a list and a heartbeat. */
+    /** Asserts that the gateway serves a watch snapshot, a node list and a heartbeat on this channel. */
     private static void assertServed(GatewayProcess gateway, MemberChannel channel) throws Exception {
         Replay replay = new Replay();
-        Follower watch = new Follower(channel.channel(), replay, Integer.MAX_VALUE);
+        TestWatchClient watch = new TestWatchClient(channel.channel(), replay, Integer.MAX_VALUE);
         await().until(() -> replay.snapshots() == 1);
-        watch.cut();
+        watch.cancel();
         assertThat(stub(channel).getNodes(GetNodesRequest.getDefaultInstance()).getNodesCount())
                 .isEqualTo(NODES);
         assertThat(stub(channel)
@@ -179,11 +182,11 @@ class OpenStreamsIT {
     }
 
     private static void assertRefusedForMemory(HeldStreams streams) {
-        assertThat(streams.ends().keySet())
+        assertThat(streams.closeReasons().keySet())
                 .isNotEmpty()
                 .isSubsetOf(
                         "RESOURCE_EXHAUSTED TOO_MUCH_CALL_MEMORY",
-                        "RESOURCE_EXHAUSTED TOO_MUCH_UNREAD",
+                        "RESOURCE_EXHAUSTED RESPONSE_BUFFER_FULL",
                         "RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL",
                         "RESOURCE_EXHAUSTED TOO_MANY_CALLS",
                         "RESOURCE_EXHAUSTED TOO_MANY_WATCHERS");
@@ -192,110 +195,118 @@ class OpenStreamsIT {
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = SLOWEST)
     void i4_w2_streamsOfAKind_areBounded_andAnotherTenantIsServed(Kind kind) throws Exception {
-        areBounded(kind);
+        assertBounded(kind);
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = SLOWEST)
-    void streamsOfTheSlowestKind_areBounded_too(Kind kind) throws Exception {
-        areBounded(kind);
+    void streamsOfTheSlowestKind_areAlsoBounded(Kind kind) throws Exception {
+        assertBounded(kind);
     }
 
-    private void areBounded(Kind kind) throws Exception {
-        try (MemberChannel other = member(small, "beta", 2)) {
-            assertServed(small, other);
-            long before = ProcessMemory.direct(small);
+    private void assertBounded(Kind kind) throws Exception {
+        try (MemberChannel other = connect(smallQuotaGateway, "beta", 2)) {
+            assertServed(smallQuotaGateway, other);
+            long before = ProcessMemory.direct(smallQuotaGateway);
             int first = fillQuota(kind, other, before);
-            // The counts vary, because the gateway refuses some streams and releases their memory asynchronously.
+            // Fill the memory quota a second time to verify that the first round's streams released their memory. The
+            // number of streams that stay open varies, because the gateway refuses streams and releases memory
+            // asynchronously. So require only a third of the first round's count.
             await().untilAsserted(() -> assertThat(fillQuota(kind, other, before))
                     .as("the memory of the first streams was released")
                     .isGreaterThanOrEqualTo(first / 3));
         }
     }
 
-    /** Opens more streams than the quota allows, closes them again, and returns how many the gateway kept open. */
+    /**
+     * Opens more streams than the memory quota allows, and then disconnects. Returns how many of the streams the
+     * gateway had kept open.
+     */
     private int fillQuota(Kind kind, MemberChannel other, long directBefore) throws Exception {
-        int held;
-        try (HeldStreams streams = new HeldStreams(small, attacker(small))) {
-            streams.open(opening(kind, small), 400);
+        int stillOpen;
+        try (HeldStreams streams = new HeldStreams(smallQuotaGateway, attacker(smallQuotaGateway))) {
+            streams.open(streamSpec(kind, smallQuotaGateway), 400);
             if (kind == Kind.KEEP_ALIVE_UNREAD) {
-                streams.say(manyBeats(100));
+                streams.sendOnAll(heartbeatMessages(100));
             }
             await().untilAsserted(() -> {
-                streams.settle();
+                streams.drain();
                 assertRefusedForMemory(streams);
             });
-            assertServed(small, other);
-            long direct = ProcessMemory.direct(small) - directBefore;
-            streams.settle();
-            held = streams.held();
+            assertServed(smallQuotaGateway, other);
+            long direct = ProcessMemory.direct(smallQuotaGateway) - directBefore;
+            streams.drain();
+            stillOpen = streams.stillOpen();
             System.out.printf(
-                    "%s: %d of %d streams held, %d KiB of direct memory, the others %s%n",
-                    kind, held, streams.opened(), direct >> 10, streams.ends());
-            // Not an AssertionError, which the caller would retry.
+                    "%s: %d of %d streams still open, %d KiB of direct memory, closed: %s%n",
+                    kind, stillOpen, streams.opened(), direct >> 10, streams.closeReasons());
+            // Use checkState so that the test fails immediately. The caller catches AssertionError and would retry this
+            // method.
             checkState(direct < 16 * MIB, "%s bytes of direct memory are in use, for a quota of 1 MiB", direct);
         }
-        await().untilAsserted(() ->
-                assertThat(ConsoleHttp.scrape(small)).contains("rollcall_connections{namespace=\"alpha\"} 0.0"));
-        return held;
+        await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(smallQuotaGateway))
+                .contains("rollcall_connections{namespace=\"alpha\"} 0.0"));
+        return stillOpen;
     }
 
-    /** Many messages in one. */
-    private static byte[] manyBeats(int count) {
-        byte[] beat = HeartbeatRequest.newBuilder()
+    /** Returns {@code count} length-prefixed heartbeat messages, concatenated. */
+    private static byte[] heartbeatMessages(int count) {
+        byte[] heartbeat = HeartbeatRequest.newBuilder()
                 .setNodeId(1)
                 .setIncarnation(1)
                 .build()
                 .toByteArray();
-        ByteBuffer all = ByteBuffer.allocate(count * (5 + beat.length));
+        ByteBuffer all = ByteBuffer.allocate(count * (5 + heartbeat.length));
         for (int i = 0; i < count; i++) {
-            all.put((byte) 0).putInt(beat.length).put(beat);
+            all.put((byte) 0).putInt(heartbeat.length).put(heartbeat);
         }
         return all.array();
     }
 
-    /** With the default quotas for memory. */
+    /** Unlike the tests above, this test starts a gateway with the default memory quotas. */
     @ParameterizedTest
     @EnumSource
     @Tag("long")
-    void asManyStreamsAsAMemberMayOpen_leaveMemoryAsItWas(Kind kind) throws Exception {
-        int asMany = 26_000;
+    void theMaximumNumberOfStreams_leaksNoMemory(Kind kind) throws Exception {
+        int maxStreams = 26_000;
         try (GatewayProcess gateway = start(dir.resolve(kind.name()));
-                MemberChannel other = member(gateway, "beta", 2)) {
+                MemberChannel other = connect(gateway, "beta", 2)) {
             try (HeldStreams first = new HeldStreams(gateway, attacker(gateway))) {
-                first.open(opening(kind, gateway), 500); // what is made once is made then
+                first.open(streamSpec(kind, gateway), 500); // Warm up, to exclude one-time allocations.
             }
             assertServed(gateway, other);
             ProcessMemory before = ProcessMemory.of(gateway);
             try (HeldStreams streams = new HeldStreams(gateway, attacker(gateway))) {
-                while (streams.opened() < asMany && streams.ends().isEmpty()) {
-                    streams.open(opening(kind, gateway), 1_000);
+                while (streams.opened() < maxStreams && streams.closeReasons().isEmpty()) {
+                    streams.open(streamSpec(kind, gateway), 1_000);
                     assertServed(gateway, other);
-                    streams.settle();
+                    streams.drain();
                 }
-                streams.open(opening(kind, gateway), 500);
+                streams.open(streamSpec(kind, gateway), 500);
                 assertRefusedForMemory(streams);
                 assertServed(gateway, other);
                 ProcessMemory full = ProcessMemory.of(gateway);
                 System.out.printf(
-                        "%s: %d of %d streams held, heap %d -> %d MiB, direct %d -> %d MiB, the others %s%n",
+                        "%s: %d of %d streams still open, heap %d -> %d MiB, direct %d -> %d MiB, closed: %s%n",
                         kind,
-                        streams.held(),
+                        streams.stillOpen(),
                         streams.opened(),
                         before.heap() / MIB,
                         full.heap() / MIB,
                         before.direct() / MIB,
                         full.direct() / MIB,
-                        streams.ends());
+                        streams.closeReasons());
             }
             assertServed(gateway, other);
             await().pollInterval(Duration.ofSeconds(3)).untilAsserted(() -> {
                 ProcessMemory after = ProcessMemory.of(gateway);
                 System.out.printf(
-                        "%s: after, heap %d, direct %d MiB%n", kind, after.heap() / MIB, after.direct() / MIB);
-                assertThat(after.heap() - before.heap()).as("heap").isLessThan(8L * MIB);
-                assertThat(after.direct() - before.direct()).as("direct").isLessThan(72L * MIB);
+                        "%s: after closing, heap %d, direct %d MiB%n", kind, after.heap() / MIB, after.direct() / MIB);
+                assertThat(after.heap() - before.heap()).as("heap growth").isLessThan(8L * MIB);
+                assertThat(after.direct() - before.direct())
+                        .as("direct memory growth")
+                        .isLessThan(72L * MIB);
             });
         }
     }

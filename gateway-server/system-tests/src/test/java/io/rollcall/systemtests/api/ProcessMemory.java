@@ -10,29 +10,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a gateway's process holds after a full collection: its live objects, by the JVM's own histogram, and its direct
- * memory, by the gateway's metrics. In bytes.
+ * The memory that a gateway process uses after a full garbage collection, in bytes. Heap usage is read from the JVM's
+ * class histogram, and direct memory usage is read from the gateway's metrics.
  */
 record ProcessMemory(long heap, long direct) {
     private static final Pattern LIVE = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)\\s*$");
     private static final Pattern DIRECT = Pattern.compile("(?m)^rollcall_memory_direct_bytes (\\S+)$");
 
     static ProcessMemory of(GatewayProcess gateway) throws Exception {
-        long heap = Long.parseLong(only(LIVE, jcmd(gateway, "GC.class_histogram")));
+        long heap = Long.parseLong(extract(LIVE, jcmd(gateway, "GC.class_histogram")));
         return new ProcessMemory(heap, direct(gateway));
     }
 
-    /** Without a collection. */
+    /** Returns the direct memory in use, in bytes, without running a garbage collection. */
     static long direct(GatewayProcess gateway) throws Exception {
-        return (long) Double.parseDouble(only(DIRECT, ConsoleHttp.scrape(gateway)));
+        return (long) Double.parseDouble(extract(DIRECT, ConsoleHttp.scrape(gateway)));
     }
 
-    private static String only(Pattern pattern, String text) {
-        Matcher found = pattern.matcher(text);
-        if (!found.find()) {
-            throw new AssertionError("no " + pattern + " in " + text);
+    private static String extract(Pattern pattern, String text) {
+        Matcher matcher = pattern.matcher(text);
+        if (!matcher.find()) {
+            throw new AssertionError("no match for " + pattern + " in " + text);
         }
-        return found.group(1);
+        return matcher.group(1);
     }
 
     private static String jcmd(GatewayProcess gateway, String command) throws IOException, InterruptedException {

@@ -7,7 +7,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.GatewayClock;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A client that repeats calls by what gRPC brings along for it, and that knows nothing of ours. Its own pauses are so
- * short that its attempts are used up at once; it gets through because it is told when to come back, and obeys. Planted
- * bug: refusals with {@code RetryInfo} alone.
+ * When the gateway rate-limits a call, it sends a retry delay in the {@code grpc-retry-pushback-ms} trailer. Verifies
+ * that gRPC's built-in retries wait for that delay. The client's own backoff is only 1 ms, so without the trailer the
+ * client would use up all its attempts immediately.
  */
 class RetryPushbackIT {
     private static final Metadata.Key<String> PUSHBACK =
@@ -52,66 +52,71 @@ class RetryPushbackIT {
     @TempDir
     private Path dir;
 
-    /** One try of a call. */
+    /** Records one attempt of a call. */
     private static final class Attempt extends ClientStreamTracer {
         private final GatewayClock clock;
-        volatile long began;
-        volatile @Nullable String told;
-        volatile long ended;
+        volatile long startNanos;
+        volatile @Nullable String pushbackMillis;
+        volatile long endNanos;
         volatile @Nullable Status status;
 
         Attempt(GatewayClock clock) {
             this.clock = clock;
         }
 
-        /** Not when it is made: that is before the pause. */
+        /**
+         * Records the start time of the attempt. The time cannot be taken in the constructor, because gRPC creates the
+         * tracer before the backoff delay.
+         */
         @Override
         public void outboundHeaders() {
-            began = System.nanoTime();
+            startNanos = System.nanoTime();
         }
 
         @Override
         public void inboundTrailers(Metadata trailers) {
-            told = trailers.get(PUSHBACK);
-            if (told != null) {
-                // The gateway's clock is frozen, so that the rate limit refills by exactly what the refusal announced.
-                clock.jump(Duration.ofMillis(Long.parseLong(told)));
+            pushbackMillis = trailers.get(PUSHBACK);
+            if (pushbackMillis != null) {
+                // Advance the gateway's frozen clock by exactly the pushback delay. The retry then succeeds only if
+                // that delay is long enough for the rate limit to allow another call.
+                clock.jump(Duration.ofMillis(Long.parseLong(pushbackMillis)));
             }
         }
 
         @Override
-        public void streamClosed(Status how) {
-            status = how;
-            ended = System.nanoTime();
+        public void streamClosed(Status closeStatus) {
+            status = closeStatus;
+            endNanos = System.nanoTime();
         }
     }
 
     @Test
-    void aBuiltInRetry_waitsAsLongAsItIsTold() throws Exception {
-        try (InProcessGateway gateway = InProcessGateway.start(dir, "--quota-reads", "1")) {
+    void aBuiltInRetry_waitsForThePushbackDelay() throws Exception {
+        try (InProcessGateway gateway = InProcessGateway.start(dir, "--quota-read-rate", "1")) {
             gateway.clock().freeze();
-            Member member = gateway.certs().namespace("alpha").node(1);
-            try (MemberChannel node = new MemberChannel(gateway, member.credential(), member.token(), RETRIES)) {
+            DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
+            try (MemberChannel node =
+                    new MemberChannel(gateway, credentials.credential(), credentials.token(), RETRIES)) {
                 List<Attempt> attempts = List.of();
                 for (int call = 0; call < 10 && attempts.size() < 2; call++) {
                     attempts = call(node, gateway.clock());
                 }
                 assertThat(attempts)
-                        .as("tries of the first call that was refused")
+                        .as("the attempts of the first refused call")
                         .hasSizeGreaterThan(1);
                 for (int i = 1; i < attempts.size(); i++) {
                     Attempt refused = attempts.get(i - 1);
                     assertThat(refused.status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-                    assertThat(Duration.ofNanos(attempts.get(i).began - refused.ended))
-                            .as("the pause after a refusal that said " + refused.told)
-                            .isGreaterThanOrEqualTo(Duration.ofMillis(Long.parseLong(refused.told))
+                    assertThat(Duration.ofNanos(attempts.get(i).startNanos - refused.endNanos))
+                            .as("the delay after a refusal with a pushback (in ms) of " + refused.pushbackMillis)
+                            .isGreaterThanOrEqualTo(Duration.ofMillis(Long.parseLong(refused.pushbackMillis))
                                     .minusMillis(5));
                 }
             }
         }
     }
 
-    /** @return its tries; fails where the last one does */
+    /** Makes one call and returns its attempts. Throws if the last attempt fails. */
     private static List<Attempt> call(MemberChannel node, GatewayClock clock) {
         List<Attempt> attempts = new CopyOnWriteArrayList<>();
         ClientStreamTracer.Factory tracer = new ClientStreamTracer.Factory() {

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** Holds or fails the commits of an in-process gateway's store. Pass {@link #wrap} to {@code wrapStore}. */
+/**
+ * Blocks or fails the commits of an in-process gateway's store. Pass {@link #wrap} to {@code GatewayBuilder.wrapStore}.
+ */
 final class StoreFaults {
     private final CountDownLatch released = new CountDownLatch(1);
     private volatile boolean isHolding;

@@ -11,18 +11,24 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The wall clock of a process, stepped by libfaketime; its monotonic clock is left alone. */
+/** Controls the wall clock of a child process through libfaketime, without affecting the process's monotonic clock. */
 final class WallClock {
     private final Path library = findLibrary();
-    private final Path offset;
+    private final Path offsetFile;
 
-    /** Skips the calling test if libfaketime is missing. The file that sets the clock is kept in {@code dir}. */
+    /**
+     * Creates a clock whose offset is stored in a file in {@code dir}. Skips the calling test if libfaketime is
+     * missing.
+     */
     WallClock(Path dir) throws IOException {
-        this.offset = dir.resolve("offset");
+        this.offsetFile = dir.resolve("offset");
         step(Duration.ZERO);
     }
 
-    /** Debian keeps libraries in a directory for each architecture, such as {@code /usr/lib/aarch64-linux-gnu}. */
+    /**
+     * Finds libfaketime. The search includes the subdirectories of {@code /usr/lib}, because Debian keeps libraries in
+     * a directory for each architecture, such as {@code /usr/lib/aarch64-linux-gnu}.
+     */
     private static Path findLibrary() throws IOException {
         try (Stream<Path> architectures = Files.list(Path.of("/usr/lib"))) {
             Stream<Path> others =
@@ -35,26 +41,31 @@ final class WallClock {
         }
     }
 
-    /** What the process needs in its environment. */
+    /** Returns the environment variables that the process must be started with. */
     Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD",
                 library.toString(),
                 "FAKETIME_DONT_FAKE_MONOTONIC",
                 "1",
-                // Else each timed wait of the JVM ends at once, and its threads spin on all cores.
+                // Disable libfaketime's monotonic clock workaround. With the workaround, every timed wait in the JVM
+                // returns immediately, so the JVM's threads spin on all cores.
                 "FAKETIME_FORCE_MONOTONIC_FIX",
                 "0",
                 "FAKETIME_TIMESTAMP_FILE",
-                offset.toString(),
+                offsetFile.toString(),
                 "FAKETIME_CACHE_DURATION",
                 "1");
     }
 
-    /** Sets the clock to that much after the real time, within about a second; negative: before. */
-    void step(Duration by) throws IOException {
-        // Renamed into place: half a file would be another time.
-        Path fresh = Files.writeString(offset.resolveSibling("offset.new"), "%+d".formatted(by.toSeconds()) + "\n");
-        Files.move(fresh, offset, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    /**
+     * Sets the clock's offset from real time. The offset may be negative. The change takes effect within about a
+     * second.
+     */
+    void step(Duration newOffset) throws IOException {
+        // Replace the file atomically, because a partially written file would specify a different time.
+        Path temporary = Files.writeString(
+                offsetFile.resolveSibling("offset.new"), "%+d".formatted(newOffset.toSeconds()) + "\n");
+        Files.move(temporary, offsetFile, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -10,9 +10,9 @@ import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.WatchListener;
-import io.rollcall.devcerts.Member;
-import io.rollcall.server.watch.Follower;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -32,38 +32,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watching the real gateway, over TLS. */
+/** Tests watches against the real gateway over TLS. */
 @Tag("etcd")
 @Timeout(300)
 class WatchIT {
-    private static final int CUTS = 100;
+    private static final int RECONNECTS = 100;
     private static final int NODES = 4;
 
     @TempDir
     private Path dir;
 
-    /** Nodes of alpha come, go and lead, each by its own certificate, until told to stop. */
+    /**
+     * Generates changes in the namespace "alpha" until {@code stop} is set. In each step, a random node either leaves,
+     * or registers and reports itself as leader.
+     */
     private static CompletableFuture<Void> churn(InProcessGateway gateway, AtomicBoolean stop) {
         return CompletableFuture.runAsync(() -> {
             try (MemberChannel one = NodeCalls.node(gateway, 1);
                     MemberChannel two = NodeCalls.node(gateway, 2);
                     MemberChannel three = NodeCalls.node(gateway, 3);
                     MemberChannel four = NodeCalls.node(gateway, 4)) {
-                MemberChannel[] members = {one, two, three, four};
+                MemberChannel[] channels = {one, two, three, four};
                 Random random = new Random(7);
                 for (long step = 1; !stop.get(); step++) {
                     int node = 1 + random.nextInt(NODES);
-                    act(members[node - 1].channel(), node, step, random.nextInt(4));
+                    act(channels[node - 1].channel(), node, step, random.nextInt(4));
                 }
             } catch (Exception e) {
-                throw new AssertionError("the nodes could not go on", e);
+                throw new AssertionError("a call of the churning nodes failed", e);
             }
         });
     }
 
-    private static void act(Channel channel, int node, long step, int what) {
+    private static void act(Channel channel, int node, long step, int action) {
         GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel);
-        if (what == 0) {
+        if (action == 0) {
             stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(node).build());
         } else {
             stub.registerNode(RegisterNodeRequest.newBuilder()
@@ -81,15 +84,15 @@ class WatchIT {
     }
 
     private static MemberChannel operator(InProcessGateway gateway, String namespace) throws Exception {
-        Member member = gateway.certs().namespace(namespace).operator();
-        return new MemberChannel(gateway, member.credential(), member.token());
+        DevCredentials credentials = gateway.certs().namespace(namespace).operator();
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     @Test
-    void w1_aWatcherCutOffAHundredTimes_hasAppliedWhatOneThatStayedHas() throws Exception {
+    void w1_aWatcherThatReconnects100Times_appliesTheSameChangesAsAnUninterruptedOne() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, GatewayBuilder.NO_RATE_LIMITS);
                 MemberChannel admin = operator(gateway, "alpha");
-                MemberChannel foreign = operator(gateway, "beta");
+                MemberChannel betaAdmin = operator(gateway, "beta");
                 GatewayClient client = GatewayClient.builder()
                         .target(gateway.target())
                         .credentials(NodeCredentials.fromDirectory(
@@ -97,59 +100,67 @@ class WatchIT {
                         .deadline(JvmSetup.TIMEOUT)
                         .build();
                 ClusterWatch watch = client.watch(new WatchListener() {})) {
-            Replay stays = new Replay();
-            Replay isCut = new Replay();
+            Replay uninterrupted = new Replay();
+            Replay interrupted = new Replay();
             Replay beta = new Replay();
-            Follower staying = new Follower(admin.channel(), stays, 1).awaitFed();
-            staying.readOn();
-            new Follower(admin.channel(), isCut, 1).awaitFed().cut();
-            Follower elsewhere = new Follower(foreign.channel(), beta, 1).awaitFed();
-            elsewhere.readOn();
+            TestWatchClient steadyWatcher =
+                    new TestWatchClient(admin.channel(), uninterrupted, 1).awaitInitialMessages();
+            steadyWatcher.resumeReading();
+            new TestWatchClient(admin.channel(), interrupted, 1)
+                    .awaitInitialMessages()
+                    .cancel();
+            TestWatchClient betaWatcher = new TestWatchClient(betaAdmin.channel(), beta, 1).awaitInitialMessages();
+            betaWatcher.resumeReading();
 
             AtomicBoolean stop = new AtomicBoolean();
             CompletableFuture<Void> churn = churn(gateway, stop);
             Random random = new Random(8);
             try {
-                for (int cut = 1; cut <= CUTS; cut++) {
-                    new Follower(admin.channel(), isCut, 1 + random.nextInt(5))
-                            .awaitFed()
-                            .cut();
+                for (int reconnect = 1; reconnect <= RECONNECTS; reconnect++) {
+                    new TestWatchClient(admin.channel(), interrupted, 1 + random.nextInt(5))
+                            .awaitInitialMessages()
+                            .cancel();
                 }
             } finally {
                 stop.set(true);
                 churn.join();
             }
-            long revision = client.stats().at().number();
-            Follower last = new Follower(admin.channel(), isCut, Integer.MAX_VALUE);
-            await().until(() -> isCut.revision() == revision && stays.revision() == revision);
-            assertThat(isCut.applied().equals(stays.applied()))
-                    .as("each change once")
+            long revision = client.stats().revision().number();
+            TestWatchClient last = new TestWatchClient(admin.channel(), interrupted, Integer.MAX_VALUE);
+            await().until(() -> interrupted.revision() == revision && uninterrupted.revision() == revision);
+            assertThat(interrupted.applied().equals(uninterrupted.applied()))
+                    .as("each change was applied exactly once")
                     .isTrue();
-            assertThat(isCut.applied()).hasSize((int) revision);
-            assertThat(isCut.view()).isEqualTo(stays.view());
-            System.out.printf("W1 over TLS: %d changes through %d cuts%n", revision, CUTS);
+            assertThat(interrupted.applied()).hasSize((int) revision);
+            assertThat(interrupted.view()).isEqualTo(uninterrupted.view());
+            System.out.printf("W1 over TLS: %d changes across %d reconnects%n", revision, RECONNECTS);
 
-            await().until(() ->
-                    watch.view().map(ClusterView::at).map(at -> at.number()).orElse(-1L) == revision);
+            await().until(() -> watch.view()
+                            .map(ClusterView::revision)
+                            .map(position -> position.number())
+                            .orElse(-1L)
+                    == revision);
             assertThat(watch.view().orElseThrow().nodes().keySet())
                     .containsAll(client.nodes().nodes().stream()
                             .map(io.rollcall.client.Node::id)
                             .toList());
-            assertThat(beta.revision()).as("I1: nothing of alpha").isZero();
-            last.cut();
-            staying.cut();
-            elsewhere.cut();
+            assertThat(beta.revision())
+                    .as("I1: beta's watcher received none of alpha's changes")
+                    .isZero();
+            last.cancel();
+            steadyWatcher.cancel();
+            betaWatcher.cancel();
         }
     }
 
     @Test
     @Tag("quick")
-    void onShutdown_watchersAreTold_andTheGatewayDoesNotWaitForThem() throws Exception {
+    void onShutdown_watchersAreNotified_andTheGatewayDoesNotWaitForThem() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, GatewayBuilder.NO_RATE_LIMITS);
                 MemberChannel admin = operator(gateway, "alpha")) {
-            Follower follower = new Follower(admin.channel(), new Replay(), 1).awaitFed();
+            TestWatchClient follower = new TestWatchClient(admin.channel(), new Replay(), 1).awaitInitialMessages();
             gateway.shutDown();
-            assertThat(Status.fromThrowable(follower.awaitEnd()).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(Status.fromThrowable(follower.awaitClose()).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
 }

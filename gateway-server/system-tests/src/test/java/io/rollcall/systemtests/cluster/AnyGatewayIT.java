@@ -4,11 +4,11 @@ import static io.rollcall.systemtests.cluster.GatewayPair.LONG_LEASE;
 import static io.rollcall.systemtests.cluster.GatewayPair.first;
 import static io.rollcall.systemtests.cluster.GatewayPair.second;
 import static io.rollcall.systemtests.cluster.GatewayPair.startFrozen;
-import static io.rollcall.systemtests.harness.NodeCalls.beat;
-import static io.rollcall.systemtests.harness.NodeCalls.lead;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static io.rollcall.systemtests.harness.NodeCalls.reportLeader;
 import static io.rollcall.systemtests.harness.NodeCalls.stub;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +19,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.rollcall.devcerts.CertificateIssuer;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.identity.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
@@ -54,43 +54,48 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two gateways on a real etcd, and nodes that know only the one that does not decide. */
+/**
+ * Tests two gateways on a real etcd. A node can connect to either gateway, whether or not that gateway owns the node's
+ * namespace.
+ */
 class AnyGatewayIT {
-    private static final String PEERS = "--peer-port=0";
+    private static final String PEER_PORT = "--peer-port=0";
 
     @TempDir
     private Path dir;
 
     @Test
-    void whatAnotherGatewayDecides_isPassedOn() throws Exception {
-        try (InProcessGateway first = startFrozen(first(dir, PEERS));
-                InProcessGateway other = startFrozen(second(first, dir, PEERS));
-                MemberChannel one = node(other, 1);
-                MemberChannel two = node(other, 2)) {
-            RegisterNodeResponse founder = register(one, 1, 11);
-            assertThat(founder.getIsBootstrap()).isTrue();
-            assertThat(register(two, 2, 22).getNodesList())
+    void callsToANonOwner_areForwardedToTheOwner() throws Exception {
+        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT));
+                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+                MemberChannel node1 = node(other, 1);
+                MemberChannel node2 = node(other, 2)) {
+            RegisterNodeResponse bootstrapReply = register(node1, 1, 11);
+            assertThat(bootstrapReply.getIsBootstrap()).isTrue();
+            assertThat(register(node2, 2, 22).getNodesList())
                     .singleElement()
-                    .satisfies(found -> assertThat(found.getNodeId()).isEqualTo(1));
-            assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-            assertThat(beat(one, 1, 12).getStatus()).as("of another session").isEqualTo("not_found");
-            lead(one, 1, 11, 3);
-            assertThat(stub(two)
+                    .satisfies(info -> assertThat(info.getNodeId()).isEqualTo(1));
+            assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(node1, 1, 12).getStatus())
+                    .as("heartbeat with another incarnation")
+                    .isEqualTo("not_found");
+            reportLeader(node1, 1, 11, 3);
+            assertThat(stub(node2)
                             .getLeader(GetLeaderRequest.getDefaultInstance())
                             .getTerm())
                     .isEqualTo(3);
-            assertThat(listed(one)).containsExactly(1, 2);
-            assertThat(stub(one)
+            assertThat(listed(node1)).containsExactly(1, 2);
+            assertThat(stub(node1)
                             .healthCheck(HealthCheckRequest.getDefaultInstance())
                             .getStatus())
                     .isEqualTo("healthy");
 
             ConsoleHttp console = new ConsoleHttp(other);
             console.signIn("admin", first.consolePassword());
-            assertThat(console.submit("/namespaces/alpha/nodes/2/remove", Map.of("because", "a test"))
+            assertThat(console.submit("/namespaces/alpha/nodes/2/remove", Map.of("reason", "a test"))
                             .statusCode())
                     .isEqualTo(303);
-            assertThat(stub(one)
+            assertThat(stub(node1)
                             .getNodes(GetNodesRequest.newBuilder()
                                     .setKnownRevision(4)
                                     .build())
@@ -100,30 +105,35 @@ class AnyGatewayIT {
         }
     }
 
-    /** The calls' deadline is shorter than the killed gateway's lease, so the takeover cannot have waited for it. */
+    /**
+     * Verifies that the surviving gateway takes over without waiting for the killed gateway's etcd lease to expire. The
+     * call deadline is shorter than that lease, so the calls would time out if the takeover waited.
+     */
     @Test
-    void t1_b2_d1_whenTheGatewayThatDecidesIsKilled_callsWaitForTheNextOne_andNoHeartbeatIsLost() throws Exception {
-        try (GatewayProcess first = first(dir, PEERS).startProcess();
-                InProcessGateway other = startFrozen(second(first, dir, PEERS));
+    void t1_b2_d1_whenTheOwnerIsKilled_callsWaitForTheNewOwner_andNoHeartbeatIsLost() throws Exception {
+        try (GatewayProcess first = first(dir, PEER_PORT).startProcess();
+                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
                 MemberChannel streaming = node(other, 1);
-                MemberChannel older = nodeOfBeta(other, 1);
-                MemberChannel fresh = nodeOfBeta(other, 2).connected()) {
+                MemberChannel unary = nodeOfBeta(other, 1);
+                MemberChannel unregistered = nodeOfBeta(other, 2).connected()) {
             register(streaming, 1, 11);
             var stream = keepAlive(streaming);
             assertAcknowledged(stream);
-            assertThat(register(older, 1, 11).getIsBootstrap()).isTrue();
+            assertThat(register(unary, 1, 11).getIsBootstrap()).isTrue();
 
             first.process().kill();
             first.process().exitCode();
 
-            assertThat(beat(older, 1, 11).getStatus()).isEqualTo("acknowledged");
-            assertThat(register(fresh, 2, 22).getIsBootstrap()).isFalse();
+            assertThat(heartbeat(unary, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(register(unregistered, 2, 22).getIsBootstrap()).isFalse();
             assertAcknowledged(stream);
 
             other.shutDown();
             assertThat(Script.output("audit-verify", first.dataDir(), other.dataDir()))
-                    .as("each change is in the audit log of the gateway that owned the namespace then")
-                    .contains("Each revision is in one of these logs alone.");
+                    .as("each change is in the audit log of the gateway that owned the namespace at the time")
+                    .contains("Each registry revision appears in exactly one of these audit logs.")
+                    .contains("verify this directory separately with --head")
+                    .doesNotContain("pass --head");
         }
     }
 
@@ -133,7 +143,7 @@ class AnyGatewayIT {
                 .keepAlive();
     }
 
-    /** Sends a heartbeat of node 1 with incarnation 11. */
+    /** Sends a heartbeat for node 1 with incarnation (session id) 11, and asserts that it is acknowledged. */
     private static void assertAcknowledged(BlockingClientCall<HeartbeatRequest, HeartbeatResponse> stream)
             throws Exception {
         stream.write(
@@ -141,30 +151,33 @@ class AnyGatewayIT {
         assertThat(stream.read().getStatus()).isEqualTo("acknowledged");
     }
 
-    /** Which namespaces a gateway gets depends on its random id. With this many, both almost certainly get some. */
+    /**
+     * Returns 20 namespace names. Which gateway owns a namespace depends on the gateways' random IDs, so many
+     * namespaces are needed to make it almost certain that each gateway owns at least one.
+     */
     private static List<String> namespaces() {
         return IntStream.rangeClosed(1, 20)
                 .mapToObj(number -> "tenant-" + number)
                 .toList();
     }
 
-    private static List<NodeRange> oneNodeEach() {
+    private static List<NodeRange> oneNodePerNamespace() {
         return namespaces().stream().map(name -> NodeRange.of(name, 1, 1)).toList();
     }
 
     private static void awaitBothOwnNamespaces(ConsoleHttp console) {
-        await("each to decide for some")
+        await("both gateways to own namespaces")
                 .pollInterval(Duration.ofMillis(200))
                 .until(
                         () -> console.page("/api/v1/gateways"),
-                        page -> page.contains("decides_for") && !page.contains("\"decides_for\":0"));
+                        page -> page.contains("owned_namespaces") && !page.contains("\"owned_namespaces\":0"));
     }
 
     @Test
-    void gatewaysShareTheNamespaces_andSessionsContinue() throws Exception {
+    void namespacesAreRebalanced_andSessionsContinue() throws Exception {
         List<MemberChannel> nodes = new ArrayList<>();
-        try (InProcessGateway first = startFrozen(first(dir, PEERS).nodes(oneNodeEach()));
-                InProcessGateway other = startFrozen(second(first, dir, PEERS))) {
+        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT).nodes(oneNodePerNamespace()));
+                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT))) {
             for (String namespace : namespaces()) {
                 MemberChannel node = new MemberChannel(
                         other, first.certs().namespace(namespace).node(1));
@@ -180,7 +193,7 @@ class AnyGatewayIT {
 
             awaitBothOwnNamespaces(console);
             for (MemberChannel node : nodes) {
-                assertThat(beat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
+                assertThat(heartbeat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
             }
         } finally {
             for (MemberChannel node : nodes) {
@@ -192,17 +205,19 @@ class AnyGatewayIT {
     @Test
     @Tag("long")
     @Tag("alone")
-    void gatewaysShareTheNamespaces_andNodesDoNotNotice_norWhenOneIsKilled() throws Exception {
+    void rebalancingAndKillingAGateway_loseNoHeartbeats() throws Exception {
         Duration lease = Duration.ofSeconds(2);
         String[] options = {
-            PEERS,
-            "--cluster-lease=" + lease.toSeconds() + "s",
+            PEER_PORT,
+            "--cluster-lease-ttl=" + lease.toSeconds() + "s",
             "--cluster-grace=1s",
-            // A takeover lasts less than that, and so does what a client waits for an answer.
+            // A client waits at most one heartbeat interval for a reply, so the interval must be longer than the time
+            // that a takeover needs.
             "--heartbeat-interval=4s"
         };
         List<MemberNode> members = new ArrayList<>();
-        try (GatewayProcess first = first(dir, options).nodes(oneNodeEach()).startProcess();
+        try (GatewayProcess first =
+                        first(dir, options).nodes(oneNodePerNamespace()).startProcess();
                 InProcessGateway other = second(first, dir, options).start()) {
             for (String namespace : namespaces()) {
                 members.add(new MemberNode(
@@ -212,17 +227,19 @@ class AnyGatewayIT {
             ConsoleHttp console = new ConsoleHttp(other);
             console.signIn("admin", first.consolePassword());
             awaitBothOwnNamespaces(console);
-            await("the last slot to change hands")
+            await("slot rebalancing to complete")
                     .until(() -> first.ownedSlots() + other.ownedSlots() == RunningGateway.SLOTS);
 
             Instant killed = Instant.now();
             first.process().kill();
             Duration takeover = Duration.between(killed, other.awaitTakeover(killed));
             System.out.printf("AnyGatewayIT: a killed gateway was replaced after %d ms%n", takeover.toMillis());
-            assertThat(takeover).as("without waiting for its lease").isLessThan(lease);
-            Instant creditOver = Instant.now().plus(lease.multipliedBy(2));
+            assertThat(takeover)
+                    .as("the takeover does not wait for the killed gateway's lease")
+                    .isLessThan(lease);
+            Instant extensionEnd = Instant.now().plus(lease.multipliedBy(2));
             for (MemberNode member : members) {
-                MemberNode.awaitHeartbeats(List.of(member), other, Duration.between(Instant.now(), creditOver));
+                MemberNode.awaitHeartbeats(List.of(member), other, Duration.between(Instant.now(), extensionEnd));
                 assertThat(member.lostHeartbeats()).isEmpty();
             }
         } finally {
@@ -230,46 +247,57 @@ class AnyGatewayIT {
         }
     }
 
-    /** The call's deadline is shorter than the lease, so the slots must have been handed over. */
+    /**
+     * Verifies that a gateway hands its namespaces over when it shuts down. Without a handover, the other gateway would
+     * have to wait for the stopped gateway's etcd lease to expire. The test's last heartbeats would then time out,
+     * because their deadline is shorter than that lease.
+     */
     @Test
-    void aGatewayThatEnds_handsOverFirst_andTheOtherKnewWhoIsSilent() throws Exception {
-        try (InProcessGateway first = startFrozen(first(dir, PEERS));
-                InProcessGateway other = startFrozen(second(first, dir, PEERS));
-                MemberChannel silent = node(other, 1)) {
-            register(silent, 1, 11);
-            // More than two heartbeat intervals, but not suspected yet. The other gateway can only know from the owner.
+    void lastSeenIsSharedWithPeers_andShutdownHandsOverSlotsFirst() throws Exception {
+        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT));
+                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+                MemberChannel node1 = node(other, 1)) {
+            register(node1, 1, 11);
+            // Advance the clock until node 1's last heartbeat is more than two heartbeat intervals old, but not old
+            // enough for the node to be suspected. Only the owner tracks heartbeats, so the standby must get the node's
+            // last_seen time from the owner.
             first.elapse(Duration.ofSeconds(65));
-            await("the silence of node 1").pollInterval(Duration.ofMillis(500)).until(() -> {
-                other.clock().jump(Duration.ofMillis(500)); // A cached list must not hide the silence.
-                return other.clock().millis() / 1e3 - lastSeen(silent, 1) > 60;
-            });
-            var stream = keepAlive(silent);
+            await("node 1's stale last_seen")
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> {
+                        other.clock().jump(Duration.ofMillis(500)); // Expire any cached node list.
+                        return other.clock().millis() / 1e3 - lastSeen(node1, 1) > 60;
+                    });
+            var stream = keepAlive(node1);
             assertAcknowledged(stream);
 
-            Instant ended = Instant.now();
+            Instant shutdownTime = Instant.now();
             first.shutDown();
 
-            assertThat(beat(silent, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
             assertAcknowledged(stream);
-            other.awaitTakeover(ended);
+            other.awaitTakeover(shutdownTime);
         }
     }
 
-    /** The lease is so long that nothing changes hands for any other reason. */
+    /**
+     * The first gateway's etcd lease is too long to expire during this test, so a takeover proves that the gateway
+     * handed its namespaces over on shutdown.
+     */
     @Test
     @Tag("long")
     @Tag("alone")
     void afterSigterm_anotherGatewayTakesOverWithinFiveSeconds_andNoHeartbeatIsLost() throws Exception {
-        String[] options = {PEERS, "--heartbeat-interval=4s"};
+        String[] options = {PEER_PORT, "--heartbeat-interval=4s"};
         try (GatewayProcess first = first(dir, options).startProcess();
                 InProcessGateway other = second(first, dir, options).start();
                 MemberNode member = new MemberNode(
                         List.of(other.target()),
                         first.certs().namespace("alpha").nodeDirectory(1))) {
-            Instant ended = Instant.now();
+            Instant shutdownTime = Instant.now();
             first.shutDown();
-            Duration takeover = Duration.between(ended, other.awaitTakeover(ended));
-            System.out.printf("AnyGatewayIT: a gateway that ended was replaced after %d ms%n", takeover.toMillis());
+            Duration takeover = Duration.between(shutdownTime, other.awaitTakeover(shutdownTime));
+            System.out.printf("AnyGatewayIT: a gateway that shut down was replaced after %d ms%n", takeover.toMillis());
             assertThat(takeover).isLessThan(Duration.ofSeconds(5));
             member.awaitHeartbeat(member.client());
             assertThat(member.lostHeartbeats()).isEmpty();
@@ -278,41 +306,47 @@ class AnyGatewayIT {
     }
 
     @Test
-    void settingsAreCompared_alsoAfterAReload_andAnEdgeThatEnds_sendsItsNodesElsewhere() throws Exception {
-        try (InProcessGateway first = first(dir, PEERS, "--quota-nodes=77").start();
-                InProcessGateway edge = second(first, dir, PEERS).start();
-                MemberChannel node = node(edge, 1)) {
-            edge.awaitLogged("different settings: quota-nodes;");
+    void settingsAreComparedAfterAReload_andAStoppingNonOwnerRedirectsItsNodes() throws Exception {
+        try (InProcessGateway first = first(dir, PEER_PORT, "--quota-nodes=77").start();
+                InProcessGateway nonOwner = second(first, dir, PEER_PORT).start();
+                MemberChannel node = node(nonOwner, 1)) {
+            nonOwner.awaitLogged("disagree on these settings: quota-nodes;");
             Files.writeString(first.certs().configuration(), "quota-nodes: 77\n", StandardOpenOption.APPEND);
-            edge.hangUp();
-            edge.awaitLogged("all is well again (before: gateways on the same etcd");
+            nonOwner.sendSighup();
+            nonOwner.awaitLogged("alarm cleared (was: the gateways that share this etcd");
 
-            edge.clock().freeze(); // Not earlier: a gateway publishes its settings only as time passes.
+            // Freeze the clock only after the gateways have compared their settings, because a gateway does not publish
+            // its settings while its clock is frozen.
+            nonOwner.clock().freeze();
             register(node, 1, 11);
             var stream = keepAlive(node);
             assertAcknowledged(stream);
-            edge.shutDown();
+            nonOwner.shutDown();
             assertThatThrownBy(stream::read)
                     .hasMessageContaining("UNAVAILABLE")
                     .hasMessageContaining("connect to another");
 
-            try (InProcessGateway again =
-                    second(first, dir, PEERS, "--node-timeout=301s").start()) {
-                again.awaitLogged("different settings: node-timeout");
+            try (InProcessGateway restarted =
+                    second(first, dir, PEER_PORT, "--node-timeout=301s").start()) {
+                restarted.awaitLogged("disagree on these settings: node-timeout");
             }
         }
     }
 
-    /** Only the younger one has the revocation list. If it stepped down, the withdrawn one would decide for everything. */
+    /**
+     * The first gateway's peer certificate is revoked by a CRL that only the second gateway has. Verifies that the
+     * first gateway gives up its namespaces. If the second gateway gave up its namespaces instead, the gateway with the
+     * revoked certificate would own every namespace.
+     */
     @Test
-    void i2_aGatewayWhoseCertificateIsWithdrawn_stepsDown_andReturnsWithANewOne() throws Exception {
-        try (InProcessGateway first = first(dir, PEERS).start()) {
+    void i2_aGatewayWithARevokedCertificate_stepsDown_andRejoinsWithANewCertificate() throws Exception {
+        try (InProcessGateway first = first(dir, PEER_PORT).start()) {
             CertificateIssuer issuer = first.certs().serverIssuer();
-            Path ofFirst = first.certs().dir().resolve("gateway/peer");
+            Path firstPeerDir = first.certs().dir().resolve("gateway/peer");
             Path crl = Files.writeString(dir.resolve("crl.pem"), issuer.revocationList());
             write(issuer.certificate(DevCerts.peer("other")), dir);
             String[] options = {
-                PEERS,
+                PEER_PORT,
                 "--peer-certificate=" + dir.resolve("cert.pem"),
                 "--peer-key=" + dir.resolve("key.pem"),
                 "--peer-crl=" + crl
@@ -321,17 +355,17 @@ class AnyGatewayIT {
                     MemberChannel node = node(other, 1)) {
                 await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                         .untilAsserted(() -> register(node, 1, 11));
-                Instant withdrawn = Instant.now();
+                Instant revokedAt = Instant.now();
                 Files.writeString(
                         crl,
-                        issuer.revocationList(PemFile.certificates("peer-certificate", ofFirst.resolve("cert.pem"))
+                        issuer.revocationList(PemFile.certificates("peer-certificate", firstPeerDir.resolve("cert.pem"))
                                 .get(0)));
-                other.awaitTakeover(withdrawn);
+                other.awaitTakeover(revokedAt);
                 first.awaitReadiness(503);
                 first.awaitLogged("has stepped down");
-                assertThat(beat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
+                assertThat(heartbeat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
 
-                write(issuer.certificate(DevCerts.peer("dev")), ofFirst);
+                write(issuer.certificate(DevCerts.peer("dev")), firstPeerDir);
                 first.awaitReadiness(200);
                 assertThat(other.log()).noneMatch(line -> line.contains("has stepped down"));
             }
@@ -343,7 +377,10 @@ class AnyGatewayIT {
         Files.writeString(dir.resolve("key.pem"), credential.keyPem());
     }
 
-    /** No commit fails here, which would tell it, too. */
+    /**
+     * Verifies that an idle gateway detects an etcd outage, even though it makes no writes whose failure would reveal
+     * the outage.
+     */
     @Test
     void anIdleGatewayWithoutEtcd_isNotReady() throws Exception {
         try (EtcdProcess etcd = EtcdProcess.start(dir, 1);
@@ -351,24 +388,24 @@ class AnyGatewayIT {
                         dir, "--store", "etcd", "--etcd-endpoints", etcd.endpoints(), LONG_LEASE)) {
             gateway.awaitReadiness(200);
             etcd.members().get(0).signal("STOP");
-            gateway.clock().jump(GatewayPair.LEASE.multipliedBy(2)); // beyond the lease and the grace period
-            gateway.awaitLogged("etcd does not answer");
+            gateway.clock().jump(GatewayPair.LEASE.multipliedBy(2)); // exceeds the lease TTL plus the grace period
+            gateway.awaitLogged("etcd is unreachable");
             gateway.awaitReadiness(503);
             etcd.members().get(0).signal("CONT");
             gateway.awaitReadiness(200);
         }
     }
 
-    private static double lastSeen(MemberChannel by, int node) {
-        return stub(by).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
-                .filter(found -> found.getNodeId() == node)
+    private static double lastSeen(MemberChannel channel, int node) {
+        return stub(channel).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
+                .filter(info -> info.getNodeId() == node)
                 .findFirst()
                 .orElseThrow()
                 .getLastSeen();
     }
 
     private static MemberChannel nodeOfBeta(RunningGateway gateway, int node) throws IOException {
-        Member member = gateway.certs().namespace("beta").node(node);
-        return new MemberChannel(gateway, member.credential(), member.token());
+        DevCredentials credentials = gateway.certs().namespace("beta").node(node);
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 }

@@ -14,8 +14,8 @@ import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.WatchListener;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -35,8 +35,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The nodes of one namespace, and what they were told. Every third has an older client behind the balancer; the others have the
- * Java client with all gateways as targets. Node 2 changes its metadata twice a second, and a watcher stays at each gateway.
+ * Puts one namespace under continuous load, and records the replies that its nodes receive. Every third node uses a
+ * legacy client and connects through the load balancer. The other nodes use the Java client and connect directly to any
+ * gateway. Node 2 updates its metadata twice a second. One watcher is pinned to each gateway, and one additional
+ * watcher may use any gateway.
  */
 final class BusyNamespace implements AutoCloseable {
     private static final NodeDescription NODE = NodeDescription.of("10.0.0.1", 5000);
@@ -48,11 +50,11 @@ final class BusyNamespace implements AutoCloseable {
     private final Duration interval;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
     private final List<AutoCloseable> clients = new ArrayList<>();
-    private final List<Acknowledgements> nodes = new ArrayList<>();
+    private final List<ReplyRecorder> nodes = new ArrayList<>();
     private final List<Watcher> watchers = new ArrayList<>();
     private final AtomicInteger changes = new AtomicInteger();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-    private final List<String> wrongRefusals = new CopyOnWriteArrayList<>();
+    private final List<String> permanentFailures = new CopyOnWriteArrayList<>();
 
     BusyNamespace(DevNamespace credentials, List<RunningGateway> gateways, HaProxy balancer, Duration interval) {
         this.credentials = credentials;
@@ -67,11 +69,11 @@ final class BusyNamespace implements AutoCloseable {
         return gateways.stream().map(RunningGateway::target).toList();
     }
 
-    private GatewayClient client(List<String> targets, Path member, Acknowledgements answers) {
+    private GatewayClient client(List<String> targets, Path credentialsDir, ReplyRecorder replies) {
         GatewayClient client = GatewayClient.builder()
                 .targets(targets)
-                .credentials(NodeCredentials.fromDirectory(member))
-                .intercept(answers)
+                .credentials(NodeCredentials.fromDirectory(credentialsDir))
+                .intercept(replies)
                 .build();
         clients.add(client);
         return client;
@@ -80,27 +82,31 @@ final class BusyNamespace implements AutoCloseable {
     private void watch(List<String> targets) {
         Watcher watcher = new Watcher();
         watchers.add(watcher);
-        client(targets, credentials.operatorDirectory(), new Acknowledgements()).watch(watcher);
+        client(targets, credentials.operatorDirectory(), new ReplyRecorder()).watch(watcher);
         await("a snapshot").atMost(Duration.ofMinutes(1)).until(() -> watcher.snapshots.get() > 0);
     }
 
     /** Registers one more node. */
     void join() throws IOException {
-        Acknowledgements answers = new Acknowledgements();
-        nodes.add(answers);
+        ReplyRecorder replies = new ReplyRecorder();
+        nodes.add(replies);
         int id = nodes.size();
         if (id % 3 == 0) {
-            Member member = credentials.node(id);
-            clients.add(new OlderNode(
+            DevCredentials nodeCredentials = credentials.node(id);
+            clients.add(new LegacyNode(
                     new MemberChannel(
-                            balancer.target(), gateways.get(0), member.credential(), member.token(), Map.of()),
+                            balancer.target(),
+                            gateways.get(0),
+                            nodeCredentials.credential(),
+                            nodeCredentials.token(),
+                            Map.of()),
                     id,
-                    answers,
+                    replies,
                     interval,
                     timer));
             return;
         }
-        NodeSession session = client(targets(), credentials.nodeDirectory(id), answers)
+        NodeSession session = client(targets(), credentials.nodeDirectory(id), replies)
                 .register(NODE, new SessionListener() {}, Duration.ofMinutes(1));
         if (id == 2) {
             timer.scheduleWithFixedDelay(() -> change(session), 0, 500, TimeUnit.MILLISECONDS);
@@ -108,18 +114,18 @@ final class BusyNamespace implements AutoCloseable {
     }
 
     private void change(NodeSession session) {
-        String number = Integer.toString(changes.incrementAndGet());
+        String changeId = Integer.toString(changes.incrementAndGet());
         try {
-            session.update(NODE.metadata(Map.of(CHANGE, number)));
-            acknowledged.add(number);
+            session.update(NODE.metadata(Map.of(CHANGE, changeId)));
+            acknowledged.add(changeId);
         } catch (RuntimeException e) {
             if (!(e instanceof GatewayException refused && refused.isTransient())) {
-                wrongRefusals.add(e.toString());
+                permanentFailures.add(e.toString());
             }
         }
     }
 
-    List<Acknowledgements> nodes() {
+    List<ReplyRecorder> nodes() {
         return nodes;
     }
 
@@ -127,30 +133,37 @@ final class BusyNamespace implements AutoCloseable {
         return acknowledged.size();
     }
 
-    /** Asserts the promises, of all that has happened so far. */
+    /**
+     * Asserts that no session has been lost, exactly one node has been told to bootstrap the cluster, no update has
+     * failed permanently, and no watcher has missed a revision.
+     */
     void assertNothingWasLost() {
-        assertThat(nodes.stream().mapToInt(Acknowledgements::notFound).sum())
-                .as("T1: nodes that were told to register again")
+        assertThat(nodes.stream().mapToInt(ReplyRecorder::notFoundCount).sum())
+                .as("T1: heartbeats that were not acknowledged")
                 .isZero();
         assertThat(nodes)
-                .as("B1, B2: founders")
-                .filteredOn(Acknowledgements::wasToldToFound)
+                .as("B1, B2: nodes that received a bootstrap grant")
+                .filteredOn(ReplyRecorder::receivedBootstrapGrant)
                 .hasSize(1);
-        assertThat(wrongRefusals)
-                .as("refusals of a change that forbid to try again")
+        assertThat(permanentFailures)
+                .as("updates that failed with a non-retryable error")
                 .isEmpty();
         for (Watcher watcher : watchers) {
-            assertThat(watcher.faults).as("T1, W1").isEmpty();
-            assertThat(watcher.snapshots).as("W1: snapshots").hasValue(1);
+            assertThat(watcher.violations)
+                    .as("T1, W1: violations seen by a watcher")
+                    .isEmpty();
+            assertThat(watcher.snapshots)
+                    .as("W1: number of snapshots that the watcher received")
+                    .hasValue(1);
         }
     }
 
-    /** Waits until each watcher has got each node, and each change that was acknowledged (D1). */
+    /** Waits until every watcher has received every node and every acknowledged change (D1). */
     void awaitWatchers() {
-        Set<String> due = Set.copyOf(acknowledged);
+        Set<String> expected = Set.copyOf(acknowledged);
         await().atMost(Duration.ofMinutes(2))
                 .untilAsserted(() -> assertThat(watchers).allSatisfy(watcher -> {
-                    assertThat(due)
+                    assertThat(expected)
                             .as("D1: lost changes")
                             .filteredOn(change -> !watcher.seen.contains(change))
                             .isEmpty();
@@ -162,11 +175,11 @@ final class BusyNamespace implements AutoCloseable {
         private final AtomicInteger snapshots = new AtomicInteger();
         private final Set<String> seen = ConcurrentHashMap.newKeySet();
         private final Map<Integer, Instant> joined = new ConcurrentHashMap<>();
-        private final List<String> faults = new CopyOnWriteArrayList<>();
+        private final List<String> violations = new CopyOnWriteArrayList<>();
         private long revision;
 
         @Override
-        public void taken(ClusterView view) {
+        public void snapshot(ClusterView view) {
             snapshots.incrementAndGet();
         }
 
@@ -174,21 +187,21 @@ final class BusyNamespace implements AutoCloseable {
         public void changed(List<ClusterChange> changes, ClusterView view) {
             for (ClusterChange change : changes) {
                 if (change.revision() != ++revision) {
-                    faults.add("a gap before " + change);
+                    violations.add("revision gap before " + change);
                 }
-                if (change instanceof ClusterChange.NodeChanged it) {
-                    take(it.node());
+                if (change instanceof ClusterChange.NodeChanged nodeChanged) {
+                    recordNode(nodeChanged.node());
                 }
             }
         }
 
-        private void take(Node node) {
+        private void recordNode(Node node) {
             seen.add(node.metadata().getOrDefault(CHANGE, ""));
             if (node.status() == NodeStatus.FAILED) {
-                faults.add("node " + node.id() + " has expired");
+                violations.add("node " + node.id() + " has expired");
             }
             if (!joined.computeIfAbsent(node.id(), first -> node.joinedAt()).equals(node.joinedAt())) {
-                faults.add("node " + node.id() + " has registered again");
+                violations.add("node " + node.id() + " has registered again");
             }
         }
     }

@@ -39,41 +39,50 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two gateways on three members of etcd, with sessions and changes, while parts of it are killed, stopped or cut off. No
- * session has to register anew, and whatever was acknowledged is there afterwards.
+ * Runs two gateways on a three-member etcd under load, while gateways and etcd members are killed, paused or
+ * disconnected. Verifies that no node has to register again and that no acknowledged change is lost.
  */
 @Tag("long")
 @Tag("alone")
 class ClusterFaultsIT {
     private static final boolean IS_LARGE = Boolean.getBoolean("rollcall.large");
     private static final int SESSIONS = IS_LARGE ? 1_000 : 50;
-    private static final int POINTS = IS_LARGE ? 10 : 6;
-    private static final Duration WITHOUT_QUORUM = Duration.ofSeconds(IS_LARGE ? 60 : 15);
+    private static final int FAULT_COUNT = IS_LARGE ? 10 : 6;
+    private static final Duration QUORUM_OUTAGE = Duration.ofSeconds(IS_LARGE ? 60 : 15);
     private static final Duration LEASE = Duration.ofSeconds(2);
-    /** For how long the leases of nodes run on after a takeover: that and a heartbeat interval, and a little. */
-    private static final Duration CREDIT = Duration.ofSeconds(4);
+    /**
+     * The extra time that is added to node leases after a takeover: the gateway's etcd lease TTL, plus one heartbeat
+     * interval, plus a small margin.
+     */
+    private static final Duration LEASE_EXTENSION = Duration.ofSeconds(4);
 
-    private static final Duration UNHURRIED = Duration.ofSeconds(60);
-    /** Shorter than the time without a quorum. */
-    private static final Duration HURRIED = Duration.ofSeconds(IS_LARGE ? 20 : 10);
-    /** Pieces that pass between a gateway and etcd during a few commits. */
-    private static final int MOST_PIECES = 12;
+    private static final Duration LONG_NODE_TIMEOUT = Duration.ofSeconds(60);
+    /**
+     * A node timeout that is shorter than {@link #QUORUM_OUTAGE}, so that nodes would expire if the outage counted
+     * against their leases.
+     */
+    private static final Duration SHORT_NODE_TIMEOUT = Duration.ofSeconds(IS_LARGE ? 20 : 10);
+    /**
+     * The maximum number of data chunks that the TCP relay forwards between a gateway and etcd before a fault is
+     * injected. The actual number is random. The maximum covers a few commits.
+     */
+    private static final int MAX_CHUNKS = 12;
 
     @TempDir
     private Path dir;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final List<MemberNode> members = new ArrayList<>();
+    private final List<MemberNode> sessions = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private EtcdProcess etcd;
-    private Changes changes;
+    private UpdateLoad changes;
 
     private <T extends AutoCloseable> T open(T resource) {
         opened.add(0, resource);
         return resource;
     }
 
-    /** A gateway, and its ways to the members of etcd. */
+    /** A gateway that reaches each etcd member through a TCP relay, which lets the test hold back traffic. */
     private final class Server {
         private final HoldingGate gate = new HoldingGate();
         private final GatewayBuilder builder;
@@ -89,13 +98,13 @@ class ClusterFaultsIT {
                 "etcd",
                 "--etcd-endpoints",
                 String.join(",", endpoints),
-                "--cluster-lease",
+                "--cluster-lease-ttl",
                 LEASE.toSeconds() + "s",
                 "--heartbeat-interval",
                 "1s",
                 "--node-timeout",
                 nodeTimeout.toSeconds() + "s",
-                "--quota-member-changes",
+                "--quota-node-write-rate",
                 "1000000"
             };
             builder = GatewayBuilder.in(home).options(options);
@@ -112,12 +121,12 @@ class ClusterFaultsIT {
             return ((GatewayProcess) gateway).process();
         }
 
-        void startAgain() {
+        void restart() {
             gateway.close();
             gateway = builder.certs(gateway.certs()).port(gateway.port()).startProcess();
         }
 
-        boolean decides() {
+        boolean isOwner() {
             try (MemberChannel channel = NodeCalls.node(gateway, 1)) {
                 return HealthGrpc.newBlockingStub(channel.channel())
                                 .check(HealthCheckRequest.newBuilder()
@@ -132,10 +141,11 @@ class ClusterFaultsIT {
     }
 
     /**
-     * Nodes that change their metadata in turns, all the time, and remember up to where each was acknowledged. A change that
-     * is lost shows, since the next ones are of other nodes.
+     * Continuously updates the metadata of several nodes in round-robin order, and records each node's last
+     * acknowledged update. Several nodes are used because, with a single node, the next update would overwrite a lost
+     * update and hide the loss.
      */
-    private static final class Changes implements AutoCloseable {
+    private static final class UpdateLoad implements AutoCloseable {
         private static final String STEP = "step";
 
         private final List<MemberNode> nodes;
@@ -143,10 +153,10 @@ class ClusterFaultsIT {
         private final Thread thread = new Thread(this::change, "changes");
         private volatile int count;
         private volatile boolean isPaused;
-        private volatile boolean isResting;
-        private volatile boolean isOver;
+        private volatile boolean isIdle;
+        private volatile boolean isClosed;
 
-        Changes(List<MemberNode> nodes) {
+        UpdateLoad(List<MemberNode> nodes) {
             this.nodes = nodes;
             this.acknowledged = new AtomicIntegerArray(nodes.size());
             thread.start();
@@ -154,8 +164,8 @@ class ClusterFaultsIT {
 
         private void change() {
             int step = 0;
-            while (!isOver) {
-                isResting = isPaused;
+            while (!isClosed) {
+                isIdle = isPaused;
                 if (!isPaused) {
                     change(++step);
                 }
@@ -172,33 +182,33 @@ class ClusterFaultsIT {
                 acknowledged.set(node, step);
                 count++;
             } catch (GatewayException e) {
-                // It is tried again, and may have happened.
+                // The update may or may not have been applied. The node is updated again in the next round.
             }
         }
 
-        /** Waits for some more, so that something has been stored after this moment. */
+        /** Waits until more updates are acknowledged, which proves that the store is accepting writes. */
         void awaitMore() {
             int before = count;
-            patiently("changes to go on").until(() -> count > before + nodes.size());
+            awaitCondition("more updates to be acknowledged").until(() -> count > before + nodes.size());
         }
 
-        /** Ends with the change that is under way. */
+        /** Stops sending further updates. An update that is already in flight still completes. */
         void pause() {
             isPaused = true;
         }
 
-        /** Looks for what was acknowledged before the pause, and goes on. */
-        void requireKept(RunningGateway deciding) throws Exception {
-            patiently("the last change").until(() -> isResting);
-            try (MemberChannel any = NodeCalls.node(deciding, 1)) {
-                Map<Integer, Integer> kept =
-                        NodeCalls.stub(any).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
+        /** Asserts that all updates acknowledged before the pause are stored, and then resumes the updates. */
+        void assertDurableAndResume(RunningGateway owner) throws Exception {
+            awaitCondition("the last update to complete").until(() -> isIdle);
+            try (MemberChannel channel = NodeCalls.node(owner, 1)) {
+                Map<Integer, Integer> storedSteps =
+                        NodeCalls.stub(channel).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
                                 .collect(Collectors.toMap(
                                         NodeInfo::getNodeId,
                                         node -> Integer.parseInt(node.getMetadataOrDefault(STEP, "0"))));
                 for (int i = 0; i < nodes.size(); i++) {
-                    assertThat(kept.get(nodes.get(i).session().nodeId()))
-                            .as("D1: the last change of a node that was acknowledged")
+                    assertThat(storedSteps.get(nodes.get(i).session().nodeId()))
+                            .as("D1: the node's last acknowledged update")
                             .isGreaterThanOrEqualTo(acknowledged.get(i));
                 }
             }
@@ -207,12 +217,12 @@ class ClusterFaultsIT {
 
         @Override
         public void close() throws InterruptedException {
-            isOver = true;
+            isClosed = true;
             thread.join();
         }
     }
 
-    private void begin(Duration nodeTimeout, boolean areProcesses) throws Exception {
+    private void startCluster(Duration nodeTimeout, boolean areProcesses) throws Exception {
         etcd = open(EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), 3));
         servers.add(new Server(dir.resolve("a"), nodeTimeout, areProcesses));
         servers.add(new Server(dir.resolve("b"), nodeTimeout, areProcesses));
@@ -220,9 +230,9 @@ class ClusterFaultsIT {
                 servers.stream().map(server -> server.gateway.target()).toList();
         for (int id = 1; id <= SESSIONS; id++) {
             Path credentials = servers.get(0).gateway.certs().namespace("alpha").nodeDirectory(id);
-            members.add(open(new MemberNode(targets, credentials)));
+            sessions.add(open(new MemberNode(targets, credentials)));
         }
-        changes = open(new Changes(members.subList(0, 3)));
+        changes = open(new UpdateLoad(sessions.subList(0, 3)));
     }
 
     @AfterEach
@@ -232,64 +242,65 @@ class ClusterFaultsIT {
         }
     }
 
-    private static ConditionFactory patiently(String what) {
-        return await(what).pollInterval(Duration.ofMillis(20));
+    private static ConditionFactory awaitCondition(String description) {
+        return await(description).pollInterval(Duration.ofMillis(20));
     }
 
-    private Server awaitDeciding() {
-        patiently("exactly one to decide")
-                .until(() -> servers.get(0).decides() != servers.get(1).decides());
-        return servers.get(0).decides() ? servers.get(0) : servers.get(1);
+    private Server awaitOwner() {
+        awaitCondition("exactly one gateway to be the owner")
+                .until(() -> servers.get(0).isOwner() != servers.get(1).isOwner());
+        return servers.get(0).isOwner() ? servers.get(0) : servers.get(1);
     }
 
-    /** Waits until each node was heard from after this moment, and looks at what must not have happened. */
-    private void requireAll() throws Exception {
-        RunningGateway deciding = awaitDeciding().gateway;
-        MemberNode.awaitHeartbeats(members, deciding, CREDIT);
-        changes.requireKept(deciding);
+    /** Waits for a new heartbeat from every node, and asserts that no session and no acknowledged update was lost. */
+    private void assertNothingLost() throws Exception {
+        RunningGateway owner = awaitOwner().gateway;
+        MemberNode.awaitHeartbeats(sessions, owner, LEASE_EXTENSION);
+        changes.assertDurableAndResume(owner);
     }
 
     @Test
-    void t1_d1_theGatewayThatDecides_isKilledOrStopped_atAnyPointOfACommit() throws Exception {
-        begin(UNHURRIED, true);
+    void t1_d1_killingOrPausingTheOwnerDuringACommit_losesNothing() throws Exception {
+        startCluster(LONG_NODE_TIMEOUT, true);
         Random random = new Random(7);
-        for (int point = 0; point < POINTS; point++) {
-            Server first = awaitDeciding();
+        for (int point = 0; point < FAULT_COUNT; point++) {
+            Server first = awaitOwner();
             Server other = first == servers.get(0) ? servers.get(1) : servers.get(0);
-            int piece = 1 + random.nextInt(MOST_PIECES);
+            int chunk = 1 + random.nextInt(MAX_CHUNKS);
             changes.awaitMore();
-            first.gate.hold(piece);
-            patiently("a piece to be held").until(first.gate::isHeld);
+            first.gate.hold(chunk);
+            awaitCondition("the relay to hold a chunk").until(first.gate::isHeld);
             changes.pause();
-            Instant ended = Instant.now();
+            Instant faultTime = Instant.now();
             boolean isKilled = point % 2 == 0;
             if (isKilled) {
                 first.process().kill();
             } else {
-                first.process().stop();
+                first.process().pause();
             }
             first.gate.release();
-            patiently("the other to decide").until(other::decides);
+            awaitCondition("the other gateway to become the owner").until(other::isOwner);
             System.out.printf(
-                    "ClusterFaultsIT: %s with its piece %d under way, the other took over after %d ms (lease %d ms)%n",
-                    isKilled ? "killed" : "stopped",
-                    piece,
-                    Duration.between(ended, other.gateway.awaitTakeover(ended)).toMillis(),
+                    "ClusterFaultsIT: owner %s with chunk %d in flight, takeover after %d ms (lease %d ms)%n",
+                    isKilled ? "killed" : "paused",
+                    chunk,
+                    Duration.between(faultTime, other.gateway.awaitTakeover(faultTime))
+                            .toMillis(),
                     LEASE.toMillis());
             if (isKilled) {
-                first.startAgain();
+                first.restart();
             } else {
-                Thread.sleep(LEASE.toMillis()); // twice the lease in all
+                Thread.sleep(LEASE.toMillis()); // Extend the pause to about twice the etcd lease TTL.
                 first.process().resume();
             }
-            requireAll();
+            assertNothingLost();
         }
     }
 
-    /** One after the other, so that the leader is among them. */
+    /** Kills and pauses each etcd member in turn, which ensures that a failure of the etcd leader is also tested. */
     @Test
-    void d1_membersOfEtcd_areKilledAndStopped_whileChangesGoOn() throws Exception {
-        begin(UNHURRIED, false);
+    void d1_killingAndPausingEtcdMembersUnderLoad_losesNothing() throws Exception {
+        startCluster(LONG_NODE_TIMEOUT, false);
         for (EtcdProcess.Member member : etcd.members()) {
             member.kill();
             changes.awaitMore();
@@ -301,27 +312,32 @@ class ClusterFaultsIT {
             member.signal("CONT");
         }
         changes.pause();
-        requireAll();
+        assertNothingLost();
     }
 
-    /** T4: nothing can be stored, so no lease may end; heartbeats fail once their grace is over. */
+    /**
+     * Verifies that no node's lease expires while etcd has no quorum (T4). This must hold even though the gateways stop
+     * acknowledging heartbeats during a long etcd outage.
+     */
     @Test
-    void t4_withoutAQuorum_forLongerThanALease_changesAreRefused_andSessionsGoOn() throws Exception {
-        begin(HURRIED, false);
+    void t4_quorumLossLongerThanALease_refusesChanges_butKeepsSessions() throws Exception {
+        startCluster(SHORT_NODE_TIMEOUT, false);
         changes.awaitMore();
-        List<EtcdProcess.Member> most = etcd.members().subList(0, 2);
-        for (EtcdProcess.Member member : most) {
+        List<EtcdProcess.Member> majority = etcd.members().subList(0, 2);
+        for (EtcdProcess.Member member : majority) {
             member.signal("STOP");
         }
-        Thread.sleep(1_000); // a change may have been under way
+        Thread.sleep(1_000); // let any update that is still in flight complete
         int stored = changes.count;
-        Thread.sleep(WITHOUT_QUORUM.toMillis());
-        assertThat(changes.count).as("changes without a quorum").isEqualTo(stored);
-        for (EtcdProcess.Member member : most) {
+        Thread.sleep(QUORUM_OUTAGE.toMillis());
+        assertThat(changes.count)
+                .as("no update is acknowledged while etcd has no quorum")
+                .isEqualTo(stored);
+        for (EtcdProcess.Member member : majority) {
             member.signal("CONT");
         }
         changes.awaitMore();
         changes.pause();
-        requireAll();
+        assertNothingLost();
     }
 }

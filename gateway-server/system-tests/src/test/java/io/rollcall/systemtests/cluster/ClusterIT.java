@@ -2,7 +2,7 @@ package io.rollcall.systemtests.cluster;
 
 import static io.rollcall.systemtests.cluster.GatewayPair.first;
 import static io.rollcall.systemtests.cluster.GatewayPair.second;
-import static io.rollcall.systemtests.harness.NodeCalls.beat;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two gateways without peer ports on a real etcd: one decides, the other follows and takes over. */
+/**
+ * Tests two gateways on a real etcd. The gateways have no peer ports, so they cannot forward calls to each other. One
+ * gateway owns all namespaces, and the other is a standby that can take over.
+ */
 class ClusterIT {
     @TempDir
     private Path dir;
@@ -50,35 +53,36 @@ class ClusterIT {
     }
 
     @Test
-    void aStandby_readsAndFollows_butSaysThatItDoesNotServeNodes() throws Exception {
+    void aStandby_servesReads_butRefusesWritesAndReportsNotServing() throws Exception {
         try (InProcessGateway first = first(dir).start();
                 InProcessGateway standby = second(first, dir).start();
-                MemberChannel one = node(first, 1);
-                MemberChannel other = node(standby, 1)) {
-            long revision = register(one, 1, 11).getRevision();
+                MemberChannel channel = node(first, 1);
+                MemberChannel standbyChannel = node(standby, 1)) {
+            long revision = register(channel, 1, 11).getRevision();
             GetNodesRequest request = GetNodesRequest.newBuilder()
                     .setKnownRevision(revision)
-                    .setKnownRegistryId(stub(one)
+                    .setKnownRegistryId(stub(channel)
                             .getNodes(GetNodesRequest.getDefaultInstance())
                             .getRegistryId())
                     .build();
-            // A standby that lags too far behind refuses the call, but its first reply must be current.
+            // The standby refuses the call until it has caught up with the requested revision, so retry. The first
+            // successful reply must already include the registration.
             assertThat(await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                            .until(() -> stub(other).getNodes(request), reply -> true)
+                            .until(() -> stub(standbyChannel).getNodes(request), reply -> true)
                             .getRevision())
-                    .as("never older than what the caller has seen")
+                    .as("the reply is not older than the caller's known revision")
                     .isEqualTo(revision);
-            assertThat(listed(other)).containsExactly(1);
-            assertThatThrownBy(() -> register(other, 1, 11))
+            assertThat(listed(standbyChannel)).containsExactly(1);
+            assertThatThrownBy(() -> register(standbyChannel, 1, 11))
                     .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
                         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-                        assertThat(LongLivedClient.reason(refused)).contains("STANDBY");
+                        assertThat(LongLivedClient.reason(refused)).contains("NOT_OWNER");
                     });
             for (String service : List.of("rollcall.v1.GatewayService", "GatewayService")) {
-                await().until(() -> health(one, service) == ServingStatus.SERVING);
-                assertThat(health(other, service)).isEqualTo(ServingStatus.NOT_SERVING);
+                await().until(() -> health(channel, service) == ServingStatus.SERVING);
+                assertThat(health(standbyChannel, service)).isEqualTo(ServingStatus.NOT_SERVING);
             }
-            assertThat(health(other, "")).isEqualTo(ServingStatus.SERVING);
+            assertThat(health(standbyChannel, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(new ConsoleProbes(standby).ready()).isEqualTo("200 ok");
         }
     }
@@ -87,19 +91,21 @@ class ClusterIT {
     void oneSignIn_opensTheConsoleOfEveryGateway() throws Exception {
         try (InProcessGateway first = first(dir).start();
                 InProcessGateway standby = second(first, dir).start()) {
-            ConsoleHttp here = new ConsoleHttp(first);
-            assertThat(here.signIn("admin", first.consolePassword())).isEqualTo(303);
-            ConsoleHttp there = new ConsoleHttp(standby);
-            there.setCookie(here.cookie());
-            await().untilAsserted(() -> assertThat(there.page("/account")).contains("admin"));
-            await().untilAsserted(() -> assertThat(there.page("/api/v1/gateways"))
-                    .contains(first.target(), standby.target(), "\"decides_for\":2", "\"decides_for\":0"));
+            ConsoleHttp firstConsole = new ConsoleHttp(first);
+            assertThat(firstConsole.signIn("admin", first.consolePassword())).isEqualTo(303);
+            ConsoleHttp standbyConsole = new ConsoleHttp(standby);
+            standbyConsole.setCookie(firstConsole.cookie());
+            await().untilAsserted(
+                            () -> assertThat(standbyConsole.page("/account")).contains("admin"));
+            await().untilAsserted(() -> assertThat(standbyConsole.page("/api/v1/gateways"))
+                    .contains(first.target(), standby.target(), "\"owned_namespaces\":2", "\"owned_namespaces\":0"));
 
-            Map<String, String> quota = Map.of("value", "2", "because", "a test");
-            assertThat(here.submit("/namespaces/alpha/quotas/quota-nodes/change", quota)
+            Map<String, String> quota = Map.of("value", "2", "reason", "a test");
+            assertThat(firstConsole
+                            .submit("/namespaces/alpha/quotas/quota-nodes/change", quota)
                             .statusCode())
                     .isEqualTo(303);
-            await().untilAsserted(() -> assertThat(there.page("/api/v1/namespaces/alpha/quotas"))
+            await().untilAsserted(() -> assertThat(standbyConsole.page("/api/v1/namespaces/alpha/quotas"))
                     .contains("\"value\":2,\"configured\":10000"));
         }
     }
@@ -116,13 +122,16 @@ class ClusterIT {
         assertBlockedEverywhereWithin(Duration.ofSeconds(5));
     }
 
-    /** Blocked at one console, shut out by all. */
+    /**
+     * Blocks a client certificate in one gateway's console, and asserts that the other gateway starts refusing that
+     * certificate within the given time.
+     */
     private void assertBlockedEverywhereWithin(Duration limit) throws Exception {
         try (InProcessGateway first = first(dir).start();
                 InProcessGateway standby = second(first, dir).start();
-                MemberChannel open = node(standby, 1);
-                MemberChannel sibling = node(standby, 2)) {
-            assertThat(listed(open)).isEmpty();
+                MemberChannel blocked = node(standby, 1);
+                MemberChannel otherNode = node(standby, 2)) {
+            assertThat(listed(blocked)).isEmpty();
             ConsoleHttp admin = new ConsoleHttp(first);
             assertThat(admin.signIn("admin", first.consolePassword())).isEqualTo(303);
             String serial = first.certs()
@@ -132,11 +141,11 @@ class ClusterIT {
                     .certificate()
                     .getSerialNumber()
                     .toString(16);
-            Map<String, String> certificate = Map.of("member", "alpha/node/1", "serial", serial, "because", "a test");
+            Map<String, String> certificate = Map.of("member", "alpha/node/1", "serial", serial, "reason", "a test");
             assertThat(admin.submit("/certificates/block", certificate).statusCode())
                     .isEqualTo(303);
-            await().atMost(limit).until(() -> isRefused(open));
-            assertThat(listed(sibling)).isEmpty();
+            await().atMost(limit).until(() -> isRefused(blocked));
+            assertThat(listed(otherNode)).isEmpty();
         }
     }
 
@@ -149,10 +158,13 @@ class ClusterIT {
         }
     }
 
-    /** A frozen gateway stops renewing its lease. If the lease also expires earlier, the outcome is the same. */
+    /**
+     * The test makes the owner's etcd lease expire by freezing the owner's clock, which stops the lease renewals. If
+     * the lease expires earlier because the machine is slow, the test still passes.
+     */
     @Test
     void t1_whenTheLeaseOfTheOwnerExpires_theStandbyTakesOver_andNoSessionIsLost() throws Exception {
-        try (InProcessGateway first = first(dir, "--cluster-lease=2s").start();
+        try (InProcessGateway first = first(dir, "--cluster-lease-ttl=2s").start();
                 MemberChannel atFirst = node(first, 1)) {
             await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                     .untilAsserted(() -> register(atFirst, 1, 11));
@@ -161,30 +173,31 @@ class ClusterIT {
                 first.clock().freeze();
 
                 await().until(() -> standby.ownedSlots() == RunningGateway.SLOTS);
-                await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                        .untilAsserted(() ->
-                                assertThat(beat(atStandby, 1, 11).getStatus()).isEqualTo("acknowledged"));
+                await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).untilAsserted(() -> assertThat(
+                                heartbeat(atStandby, 1, 11).getStatus())
+                        .isEqualTo("acknowledged"));
                 assertThatThrownBy(() -> register(atFirst, 1, 12)).hasMessageContaining("UNAVAILABLE");
             }
         }
     }
 
-    /** With 1,000 sessions, on an etcd of three members. */
+    /** Tests a takeover at a realistic scale, with 1,000 registered nodes and a three-member etcd. */
     @Test
     @Tag("long")
     @Tag("alone")
-    void t1_whenTheGatewayThatDecidesIsKilled_noSessionIsLost_andTheStandbyTakesOver() throws Exception {
+    void t1_whenTheOwnerIsKilled_theStandbyTakesOver_andNoSessionIsLost() throws Exception {
         int sessions = 1_000;
         Duration lease = Duration.ofSeconds(3);
-        // For how long the leases of nodes run on after a takeover: that and a heartbeat interval, and a little.
-        Duration credit = Duration.ofSeconds(9);
+        // After a takeover, node leases are extended by the gateway's etcd lease TTL, plus one heartbeat interval, plus
+        // a small margin.
+        Duration leaseExtension = Duration.ofSeconds(9);
         List<MemberNode> members = new ArrayList<>();
         try (EtcdProcess etcd = EtcdProcess.start(dir, 3)) {
             String[] options = {
                 "--store",
                 "etcd",
                 "--etcd-endpoints=" + etcd.endpoints(),
-                "--cluster-lease=" + lease.toSeconds() + "s",
+                "--cluster-lease-ttl=" + lease.toSeconds() + "s",
                 "--heartbeat-interval=5s",
                 "--node-timeout=60s"
             };
@@ -192,7 +205,7 @@ class ClusterIT {
                             .nodes(List.of(NodeRange.of("alpha", 1, sessions)))
                             .startProcess();
                     InProcessGateway standby = second(first, dir, options).start();
-                    MemberChannel any = node(standby, 1)) {
+                    MemberChannel probe = node(standby, 1)) {
                 List<String> targets = List.of(first.target(), standby.target());
                 for (int id = 1; id <= sessions; id++) {
                     members.add(new MemberNode(
@@ -200,30 +213,35 @@ class ClusterIT {
                 }
                 Instant killed = Instant.now();
                 first.process().kill();
-                await().until(() -> health(any, "rollcall.v1.GatewayService") == ServingStatus.SERVING);
+                await().until(() -> health(probe, "rollcall.v1.GatewayService") == ServingStatus.SERVING);
                 Duration takeover = Duration.between(killed, standby.awaitTakeover(killed));
                 System.out.printf(
                         "ClusterIT: with %d sessions the standby took over after %d ms (lease %d ms)%n",
                         sessions, takeover.toMillis(), lease.toMillis());
-                MemberNode.awaitHeartbeats(members, standby, credit);
+                MemberNode.awaitHeartbeats(members, standby, leaseExtension);
             } finally {
                 members.forEach(MemberNode::close);
             }
         }
     }
 
-    /** Without waiting for its own lease, since it knows that the process before has ended. */
+    /**
+     * Verifies that a restarted gateway does not wait for the etcd lease of its previous process to expire. Waiting is
+     * unnecessary because the gateway can detect that the previous process has exited.
+     */
     @Test
     @Tag("long")
-    void aGatewayThatIsStartedAgain_decidesAtOnce() throws Exception {
+    void aRestartedGateway_becomesTheOwnerImmediately() throws Exception {
         try (GatewayProcess gateway = first(dir).startProcess();
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 11);
+                MemberChannel channel = node(gateway, 1)) {
+            register(channel, 1, 11);
             gateway.process().kill();
         }
-        try (InProcessGateway again = first(dir).start(); // The lease is longer than a start waits.
-                MemberChannel one = node(again, 1)) {
-            assertThat(register(one, 1, 11).getStatus()).isEqualTo("updated");
+        // The killed process's etcd lease lasts longer than the startup timeout, so start() would fail if the gateway
+        // waited for that lease to expire.
+        try (InProcessGateway restarted = first(dir).start();
+                MemberChannel channel = node(restarted, 1)) {
+            assertThat(register(channel, 1, 11).getStatus()).isEqualTo("updated");
         }
     }
 }

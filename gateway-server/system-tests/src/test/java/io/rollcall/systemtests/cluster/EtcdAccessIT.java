@@ -18,18 +18,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An etcd that takes nobody without a certificate, and asks for a password as well. */
+/** Tests the gateway against an etcd that requires a client certificate and has authentication enabled. */
 class EtcdAccessIT {
     @Test
-    void aGateway_usesEtcdWithItsCertificateAndPassword_andItsOwnKeysAlone(@TempDir Path dir) throws Exception {
+    void aGateway_authenticatesWithCertificateAndPassword_andNeedsOnlyItsKeyPrefix(@TempDir Path dir) throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("etcd-certs"));
         certs.issue(List.of(NodeRange.parse("etcd:1-1")));
-        Path own = certs.dir().resolve("gateway");
+        Path serverCerts = certs.dir().resolve("gateway");
         Path client = certs.namespace("etcd").nodeDirectory(1);
         EtcdProcess.Tls tls = new EtcdProcess.Tls(
-                own.resolve("cert.pem"),
-                own.resolve("key.pem"),
-                own.resolve("ca.pem"),
+                serverCerts.resolve("cert.pem"),
+                serverCerts.resolve("key.pem"),
+                serverCerts.resolve("ca.pem"),
                 certs.dir().resolve("etcd/ca.pem"),
                 client.resolve("cert.pem"),
                 client.resolve("key.pem"));
@@ -44,7 +44,7 @@ class EtcdAccessIT {
                     tls.ca().toString()));
             assertThatThrownBy(() -> InProcessGateway.start(dir.resolve("a"), options.toArray(String[]::new))
                             .close())
-                    .as("without a certificate")
+                    .as("starting a gateway without a client certificate for etcd")
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("etcd");
             options.addAll(List.of(
@@ -53,7 +53,7 @@ class EtcdAccessIT {
                     "--etcd-key",
                     tls.clientKey().toString()));
 
-            etcd.ctl("user", "add", "root:of-the-test");
+            etcd.ctl("user", "add", "root:test-password");
             etcd.ctl("user", "grant-role", "root", "root");
             etcd.ctl("user", "add", "rollcall:s3cret");
             etcd.ctl("role", "add", "rollcall");
@@ -64,17 +64,18 @@ class EtcdAccessIT {
             Files.writeString(login, "rollcall:s3cret\n");
             options.addAll(List.of("--etcd-login", login.toString()));
             try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("a"), options.toArray(String[]::new));
-                    MemberChannel one = node(gateway, 1)) {
-                assertThat(register(one, 1, 11).getStatus()).isEqualTo("registered");
+                    MemberChannel channel = node(gateway, 1)) {
+                assertThat(register(channel, 1, 11).getStatus()).isEqualTo("registered");
             }
 
-            // Without a password the certificate's common name is the user.
-            etcd.ctl("--user=root:of-the-test", "user", "add", "node-1", "--no-password");
-            etcd.ctl("--user=root:of-the-test", "user", "grant-role", "node-1", "rollcall");
-            List<String> byName = options.subList(0, options.size() - 2);
-            try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("a"), byName.toArray(String[]::new));
-                    MemberChannel one = node(gateway, 1)) {
-                assertThat(register(one, 1, 12).getStatus()).isEqualTo("registered");
+            // Without a password, etcd uses the certificate's common name as the user name.
+            etcd.ctl("--user=root:test-password", "user", "add", "node-1", "--no-password");
+            etcd.ctl("--user=root:test-password", "user", "grant-role", "node-1", "rollcall");
+            List<String> withoutLogin = options.subList(0, options.size() - 2);
+            try (InProcessGateway gateway =
+                            InProcessGateway.start(dir.resolve("a"), withoutLogin.toArray(String[]::new));
+                    MemberChannel channel = node(gateway, 1)) {
+                assertThat(register(channel, 1, 12).getStatus()).isEqualTo("registered");
             }
         }
     }

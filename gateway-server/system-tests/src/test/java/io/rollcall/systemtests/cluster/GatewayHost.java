@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
 
-/** A host of a {@link TestNetwork} with its gateway, which has certificates of its own and keeps its files between starts. */
+/**
+ * A {@link TestNetwork} host that runs one gateway. The gateway has its own certificates and keeps its files across
+ * restarts.
+ */
 final class GatewayHost implements AutoCloseable {
     private final TestNetwork.Host host;
     private final DevCerts certs;
@@ -25,7 +28,7 @@ final class GatewayHost implements AutoCloseable {
     private final List<ChildProcess> started = new ArrayList<>();
     private GatewayProcess gateway;
 
-    /** Starts this build's gateway. */
+    /** Starts the current build of the gateway on the host. */
     GatewayHost(TestNetwork.Host host, DevCerts certs, Path dir, List<String> options) throws IOException {
         this.host = host;
         this.certs = certs;
@@ -36,19 +39,23 @@ final class GatewayHost implements AutoCloseable {
                 "--data-dir=" + dir.resolve("data"),
                 "--host=" + host.address(),
                 "--peer-port=8092"));
-        issue("", CertificateSpec.server("CN=gateway").address(host.address()));
+        issue("tls-", CertificateSpec.server("CN=gateway").address(host.address()));
         issue("peer-", DevCerts.peer(toString()));
         start(GatewayJvm.CLASS_PATH);
     }
 
-    private void issue(String use, CertificateSpec spec) throws IOException {
+    private void issue(String optionPrefix, CertificateSpec spec) throws IOException {
         Credential issued = certs.serverIssuer().certificate(spec);
-        arguments.add("--" + use + "certificate="
-                + Files.writeString(dir.resolve(use + "cert.pem"), issued.certificatePem()));
-        arguments.add("--" + use + "key=" + Files.writeString(dir.resolve(use + "key.pem"), issued.keyPem()));
+        arguments.add("--" + optionPrefix + "certificate="
+                + Files.writeString(dir.resolve(optionPrefix + "cert.pem"), issued.certificatePem()));
+        arguments.add("--" + optionPrefix + "key="
+                + Files.writeString(dir.resolve(optionPrefix + "key.pem"), issued.keyPem()));
     }
 
-    /** Builds a gateway whose newest format is one higher than this build's, and returns its class path. */
+    /**
+     * Simulates the next release by compiling a variant of the gateway with {@code StoredFormat.NEWEST} increased by
+     * one. Returns the class path of that variant.
+     */
     static String nextBuild(Path dir) throws IOException {
         String source = Files.readString(
                 Checkout.path("gateway-server/core/src/main/java/io/rollcall/server/store/etcd/StoredFormat.java"));
@@ -61,7 +68,7 @@ final class GatewayHost implements AutoCloseable {
         return dir + ":" + GatewayJvm.CLASS_PATH;
     }
 
-    /** Starts a build, and waits until it is ready. */
+    /** Starts the gateway from the given class path, and waits until it is ready. */
     void start(String classPath) {
         ChildProcess process =
                 new GatewayJvm().wrappedIn(host.exec()).classPath(classPath).run(arguments);
@@ -77,8 +84,8 @@ final class GatewayHost implements AutoCloseable {
         return host;
     }
 
-    boolean hasLogged(String words) {
-        return gateway.log().stream().anyMatch(line -> line.contains(words));
+    boolean hasLogged(String text) {
+        return gateway.log().stream().anyMatch(line -> line.contains(text));
     }
 
     @Override
@@ -86,7 +93,10 @@ final class GatewayHost implements AutoCloseable {
         return dir.getFileName().toString();
     }
 
-    /** Ends the gateway, and keeps what all its processes have logged in the build's directory. */
+    /**
+     * Stops the gateway, saves the logs from all of its runs in the {@code target} directory, and asserts that the
+     * gateway logged no internal errors.
+     */
     @Override
     public void close() throws IOException {
         gateway.close();
@@ -94,7 +104,7 @@ final class GatewayHost implements AutoCloseable {
                 started.stream().flatMap(process -> process.lines().stream()).toList();
         Files.write(Path.of("target", this + ".log"), logged);
         assertThat(logged)
-                .as("defects of %s", this)
+                .as("internal errors logged by %s", this)
                 .filteredOn(line -> line.contains("Incident"))
                 .isEmpty();
     }

@@ -7,12 +7,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Describes two gateways on the shared etcd. The first owns all slots, until the second has run for six leases. */
+/**
+ * Creates builders for two gateways that share one etcd. The first gateway initially owns all namespaces. Rebalancing
+ * starts only after the second gateway has been running for six etcd lease TTLs.
+ */
 final class GatewayPair {
-    /** The maximum, so that no lease expires during a test. A call's deadline is shorter. */
+    /**
+     * The TTL of each gateway's etcd lease. The TTL is set to the allowed maximum, so that no lease expires during a
+     * test. The TTL is also longer than the deadline of a call.
+     */
     static final Duration LEASE = Duration.ofMinutes(1);
 
-    static final String LONG_LEASE = "--cluster-lease=" + LEASE.toSeconds() + "s";
+    static final String LONG_LEASE = "--cluster-lease-ttl=" + LEASE.toSeconds() + "s";
 
     private GatewayPair() {}
 
@@ -29,8 +35,8 @@ final class GatewayPair {
     }
 
     /**
-     * Starts a gateway and freezes its clock, so that it does not mistake a slow machine for a hung peer. It renews its
-     * lease in etcd only when the test moves the clock.
+     * Starts a gateway and freezes its clock, so that its calls to the other gateway cannot time out on a slow machine.
+     * With a frozen clock, the gateway renews its etcd lease only when the test advances the clock.
      */
     static InProcessGateway startFrozen(GatewayBuilder builder) throws IOException {
         InProcessGateway gateway = builder.start();

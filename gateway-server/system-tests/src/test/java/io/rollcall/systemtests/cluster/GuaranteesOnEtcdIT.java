@@ -3,7 +3,7 @@ package io.rollcall.systemtests.cluster;
 import static io.rollcall.systemtests.cluster.GatewayPair.first;
 import static io.rollcall.systemtests.cluster.GatewayPair.second;
 import static io.rollcall.systemtests.cluster.GatewayPair.startFrozen;
-import static io.rollcall.systemtests.harness.NodeCalls.beat;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
-import io.rollcall.server.watch.Follower;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.v1.GetStatsRequest;
@@ -31,9 +31,13 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks B1, W1 and T2 on etcd in the default run. {@code --all} also repeats the tests tagged etcd there. */
+/**
+ * Tests the bootstrap (B1), watch (W1) and expiry (T2) guarantees with etcd as the store. These tests always use etcd
+ * and are part of the default run. Other classes have tests with the tag "etcd", but those tests use etcd only under
+ * {@code scripts/test --all}.
+ */
 class GuaranteesOnEtcdIT {
-    private static final String PEERS = "--peer-port=0";
+    private static final String PEER_PORT = "--peer-port=0";
     private static final int NODES = 5;
 
     @TempDir
@@ -42,8 +46,8 @@ class GuaranteesOnEtcdIT {
     @Test
     void b1_ofNodesThatRegisterConcurrentlyAtTwoGateways_exactlyOneBootstraps() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (InProcessGateway owner = startFrozen(first(dir, PEERS));
-                InProcessGateway other = startFrozen(second(owner, dir, PEERS))) {
+        try (InProcessGateway owner = startFrozen(first(dir, PEER_PORT));
+                InProcessGateway other = startFrozen(second(owner, dir, PEER_PORT))) {
             CyclicBarrier connected = new CyclicBarrier(NODES);
             List<Callable<Boolean>> nodes = new ArrayList<>();
             for (int i = 1; i <= NODES; i++) {
@@ -73,7 +77,10 @@ class GuaranteesOnEtcdIT {
         }
     }
 
-    /** The replay fails on a gap or a duplicate. */
+    /**
+     * The {@code Replay} helper checks every change that the watcher receives, and fails the test if a change is
+     * missing or duplicated. This test therefore needs no such assertions of its own.
+     */
     @Test
     void w1_aWatch_resumesAtAnotherGateway_withoutGapsOrDuplicates() throws Exception {
         try (InProcessGateway owner = startFrozen(first(dir));
@@ -81,16 +88,19 @@ class GuaranteesOnEtcdIT {
                 MemberChannel atOwner = node(owner, 1);
                 MemberChannel atStandby = node(standby, 1)) {
             Replay replay = new Replay();
-            new Follower(atOwner.channel(), replay, 1).awaitFed().cut();
+            new TestWatchClient(atOwner.channel(), replay, 1)
+                    .awaitInitialMessages()
+                    .cancel();
             long incarnation = 0;
             for (MemberChannel channel : List.of(atStandby, atOwner, atStandby)) {
-                // The watcher misses this change, and receives the next one live.
+                // Make one change while the watcher is disconnected, and another after it has resumed. The watcher must
+                // receive both changes.
                 long missed = register(atOwner, 1, ++incarnation).getRevision();
                 await().until(() -> revision(channel) >= missed);
-                Follower watcher = new Follower(channel.channel(), replay, Integer.MAX_VALUE);
+                TestWatchClient watcher = new TestWatchClient(channel.channel(), replay, Integer.MAX_VALUE);
                 long revision = register(atOwner, 1, ++incarnation).getRevision();
                 await().until(() -> replay.revision() >= revision);
-                watcher.cut();
+                watcher.cancel();
             }
             assertThat(replay.snapshots()).isEqualTo(1);
             assertThat(replay.resyncs()).isZero();
@@ -103,10 +113,12 @@ class GuaranteesOnEtcdIT {
     }
 
     @Test
-    void t1_t2_aSilentNode_expiresWithinOneSweepOfItsTimeout_andStaysExpired() throws Exception {
+    void t1_t2_aNodeWithoutHeartbeats_expiresWithinOneSweepOfItsTimeout_andStaysExpired() throws Exception {
         try (InProcessGateway gateway = startFrozen(first(dir, "--node-timeout=60s"));
                 MemberChannel node = node(gateway, 1)) {
-            // A new owner extends leases by the time in which a former owner could still acknowledge heartbeats.
+            // A gateway that has just become a namespace's owner temporarily extends the node leases, in case the
+            // former owner is still acknowledging heartbeats. Advance the clock past that period, so that the node
+            // expires after exactly the configured timeout.
             gateway.elapse(GatewayPair.LEASE.multipliedBy(2));
             await("the gateway to renew its own lease")
                     .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
@@ -117,7 +129,7 @@ class GuaranteesOnEtcdIT {
             gateway.elapse(Duration.ofSeconds(2));
             assertThat(listed(node)).isEmpty();
 
-            assertThat(beat(node, 1, 11).getEnded()).isEqualTo(SessionEnd.EXPIRED);
+            assertThat(heartbeat(node, 1, 11).getEnded()).isEqualTo(SessionEnd.EXPIRED);
             assertThatThrownBy(() -> register(node, 1, 11)).hasMessageContaining("expired");
         }
     }

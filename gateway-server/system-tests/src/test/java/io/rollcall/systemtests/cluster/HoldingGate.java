@@ -4,16 +4,19 @@ import io.rollcall.systemtests.harness.Relay;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Holds one piece back on the way between two servers, the n-th from now on, while the test does something to one of them. */
-final class HoldingGate implements Relay.Gate {
-    private final AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
+/**
+ * A hook that pauses a TCP relay between two servers. After {@code hold(n)}, the relay stops just before it forwards
+ * the n-th chunk of data, so that a test can inject a fault at that point.
+ */
+final class HoldingGate implements Relay.ChunkHook {
+    private final AtomicInteger remaining = new AtomicInteger(Integer.MAX_VALUE);
     private volatile CountDownLatch held = new CountDownLatch(1);
     private volatile CountDownLatch released = new CountDownLatch(0);
 
-    void hold(int piece) {
+    void hold(int chunk) {
         held = new CountDownLatch(1);
         released = new CountDownLatch(1);
-        left.set(piece);
+        remaining.set(chunk);
     }
 
     boolean isHeld() {
@@ -21,13 +24,13 @@ final class HoldingGate implements Relay.Gate {
     }
 
     void release() {
-        left.set(Integer.MAX_VALUE);
+        remaining.set(Integer.MAX_VALUE);
         released.countDown();
     }
 
     @Override
-    public void beforePiece() throws InterruptedException {
-        if (left.get() != Integer.MAX_VALUE && left.decrementAndGet() == 0) {
+    public void beforeChunk() throws InterruptedException {
+        if (remaining.get() != Integer.MAX_VALUE && remaining.decrementAndGet() == 0) {
             held.countDown();
             released.await();
         }

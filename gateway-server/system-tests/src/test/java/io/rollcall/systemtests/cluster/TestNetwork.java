@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Hosts in network namespaces of this machine, on a bridge of their own. Needs root and iproute2. The addresses are of the range
- * for tests (RFC 2544), and nothing is routed beyond the bridge.
+ * Simulates hosts with Linux network namespaces that are attached to a dedicated bridge. Requires root and iproute2.
+ * The addresses are in the benchmarking range of RFC 2544, and nothing is routed beyond the bridge. The last byte of
+ * each address is:
  *
  * <pre>
- *   hosts .1 .2 .3 ──veth──▶ bridge: .252 the test, .253 its balancer, .254 etcd
+ *   1, 2, 3, …   the simulated hosts, each attached to the bridge by a veth pair
+ *   252          the test process, on the bridge itself
+ *   253          the load balancer, on the bridge itself
+ *   254          etcd, on the bridge itself
  * </pre>
  */
 final class TestNetwork implements AutoCloseable {
@@ -25,7 +29,8 @@ final class TestNetwork implements AutoCloseable {
 
     TestNetwork() throws IOException, InterruptedException {
         Tool.requireRoot("creating network namespaces");
-        // Without an address of its own a bridge takes that of a host, and changes it when the host is cut off.
+        // Give the bridge a fixed MAC address. By default, a bridge borrows the MAC address of an attached interface,
+        // so its address could change when a host is disconnected.
         ip("link add " + bridge + " address 02:00:00:00:00:fd up type bridge");
         for (String address : List.of(prefix + 252, balancerAddress(), etcdAddress())) {
             ip("address add " + address + "/24 dev " + bridge);
@@ -51,7 +56,10 @@ final class TestNetwork implements AutoCloseable {
         return host;
     }
 
-    /** A host. Where it is cut off, packets are lost, and no connection is reset. */
+    /**
+     * A simulated host. When a test cuts the host off from the network, the host's packets are silently dropped and its
+     * connections are not reset.
+     */
     final class Host {
         private final String name;
         private final String address;
@@ -65,7 +73,7 @@ final class TestNetwork implements AutoCloseable {
             return address;
         }
 
-        /** Returns the command that runs a program there. */
+        /** Returns the command prefix that runs a program on this host. */
         List<String> exec() {
             return List.of(Tool.IP.path(), "netns", "exec", name);
         }
@@ -97,7 +105,7 @@ final class TestNetwork implements AutoCloseable {
         }
     }
 
-    /** Call it when nothing uses its addresses any more. */
+    /** Deletes the network. Call this only after everything that uses its addresses has stopped. */
     @Override
     public void close() throws IOException, InterruptedException {
         for (Host host : hosts) {

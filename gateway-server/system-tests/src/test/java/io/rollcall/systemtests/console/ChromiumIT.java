@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test Chromium and its own console, whose fake gateway can show any state. */
+/**
+ * Base class for browser tests. Each test gets a Chromium tab and a new console server that is backed by a fake
+ * gateway.
+ */
 @Tag("browser")
 abstract class ChromiumIT {
     static final boolean ALL = Boolean.getBoolean("rollcall.all");
@@ -26,7 +29,7 @@ abstract class ChromiumIT {
 
     @BeforeEach
     void start() throws Exception {
-        fixture = new ConsoleFixture(directory, ConsoleFixture.quiet(200));
+        fixture = new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200));
     }
 
     @AfterEach
@@ -34,7 +37,7 @@ abstract class ChromiumIT {
         fixture.close();
     }
 
-    /** Returns an empty tab in which the administrator is signed in. */
+    /** Returns a blank browser tab that already has a session cookie for the administrator. */
     Page signedIn(ColorScheme scheme, int width) throws IOException {
         Page page = BROWSER.tab(scheme, width);
         ConsoleBrowser.useSession(page, url(""), fixture.newSession());

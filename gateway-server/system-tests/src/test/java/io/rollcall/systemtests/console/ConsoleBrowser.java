@@ -24,9 +24,9 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Gives a test a tab of the installed Chromium, and resets the browser after the test. All tests of a run share one
- * browser and one window, because opening a window takes about a second of CPU. A class that registers this extension
- * must be tagged {@code browser}.
+ * A JUnit extension that gives each test a tab in the locally installed Chromium, and resets the browser after the
+ * test. All tests in a run share one browser and one window, because opening a window takes about a second of CPU time.
+ * A class that registers this extension must be tagged {@code browser}.
  */
 final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback {
     private static final Path SCREENSHOTS = Path.of("target/screenshots");
@@ -36,7 +36,7 @@ final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, Aft
     private BrowserContext window;
     private Page tab;
 
-    /** JUnit closes this at the end of the run. */
+    /** The browser that all tests share. JUnit closes it at the end of the test run. */
     private record Chromium(Playwright playwright, BrowserContext window) implements AutoCloseable {
         static Chromium launch(Path executable) {
             Playwright playwright = Playwright.create(
@@ -91,7 +91,8 @@ final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, Aft
     @Override
     public void afterEach(ExtensionContext context) {
         try (Page used = tab) {
-            // The chosen theme is stored by origin, and a later console may get the same port.
+            // Clear the theme that is saved in local storage. A leftover theme would affect any later test whose
+            // console happened to listen on the same port.
             used.evaluate("location.protocol === 'https:' && localStorage.clear()");
         } finally {
             window.clearCookies();
@@ -99,23 +100,31 @@ final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, Aft
         }
     }
 
-    /** Returns the test's tab, with this theme and width. */
+    /** Returns the test's tab after setting its color scheme and window width. */
     Page tab(ColorScheme scheme, int width) {
         new Display(scheme, width).applyTo(tab);
         return tab;
     }
 
-    /** Returns this test's script errors, failed requests and violations of the content security policy. */
+    /**
+     * Returns the JavaScript errors, failed requests and Content Security Policy violations that occurred during this
+     * test.
+     */
     List<String> errors() {
         return List.copyOf(errors);
     }
 
-    /** Continues a session that began outside the browser, which saves loading the sign-in page. */
+    /**
+     * Sets the cookie of a session that was created outside the browser, so that the test can skip the sign-in page.
+     */
     static void useSession(Page page, String console, String session) {
         page.context().addCookies(List.of(new Cookie(SESSION_COOKIE, session).setUrl(console + "/")));
     }
 
-    /** Signs in as the administrator with the one-time password, and replaces it by {@link ConsoleHttp#PASSWORD}. */
+    /**
+     * Signs in as the administrator with the one-time password, and changes the password to
+     * {@link ConsoleHttp#PASSWORD}.
+     */
     static void signInFirstTime(Page page, String password) {
         page.fill("input[name=user]", "admin");
         page.fill("input[name=password]", password);
@@ -127,7 +136,7 @@ final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, Aft
         page.waitForURL("**/");
     }
 
-    /** Writes a picture of the whole page to target/screenshots. */
+    /** Saves a full-page screenshot in target/screenshots. */
     static void screenshot(Page page, String name) {
         page.screenshot(new Page.ScreenshotOptions()
                 .setPath(SCREENSHOTS.resolve(name + ".png"))

@@ -36,19 +36,22 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The console in Chromium against the real gateway, with real nodes beside 10,000 stored ones. All tests share the
- * gateway and one administrator's session. With {@code --all}, the gateway is a process, which one test kills.
+ * Tests the console in Chromium against a real gateway. Besides a few running nodes, the gateway has about 10,000 nodes
+ * that are preloaded into its store. All tests share the gateway and one administrator session. Under
+ * {@code scripts/test --all}, the gateway runs as a separate process, and the restart test kills that process instead
+ * of stopping it gracefully.
  */
 @Tag("browser")
 class ConsoleBrowserIT {
     @RegisterExtension
     static final ConsoleBrowser BROWSER = new ConsoleBrowser();
 
-    private static final int MANY = 10_000;
-    private static final Map<String, Integer> STORED = new TreeMap<>(Map.of("one", 1, "some", 200, "many", MANY));
+    private static final int LARGE_NODE_COUNT = 10_000;
+    private static final Map<String, Integer> STORED_NODE_COUNTS =
+            new TreeMap<>(Map.of("one", 1, "some", 200, "many", LARGE_NODE_COUNT));
     private static final List<NodeRange> NODES = List.of(
             NodeRange.of("alpha", 1, 9),
-            NodeRange.of("many", MANY + 1, MANY + 1),
+            NodeRange.of("many", LARGE_NODE_COUNT + 1, LARGE_NODE_COUNT + 1),
             NodeRange.of("none", 1, 1),
             NodeRange.of("one", 1, 1),
             NodeRange.of("some", 1, 1));
@@ -66,7 +69,7 @@ class ConsoleBrowserIT {
 
     @BeforeAll
     static void start() throws Exception {
-        StoredNodes.write(dir.resolve("data"), STORED);
+        StoredNodes.write(dir.resolve("data"), STORED_NODE_COUNTS);
         gateway = start(0, 0);
         ConsoleHttp admin = new ConsoleHttp(gateway);
         assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);
@@ -75,7 +78,7 @@ class ConsoleBrowserIT {
         join("alpha", 2, Map.of());
     }
 
-    /** Nodes that were stored send no heartbeats, and must not become suspected during the tests. */
+    /** Starts the gateway with long timeouts, because the preloaded nodes send no heartbeats and must stay active. */
     private static RunningGateway start(int port, int consolePort) throws IOException {
         GatewayBuilder builder = GatewayBuilder.in(dir)
                 .nodes(NODES)
@@ -88,7 +91,7 @@ class ConsoleBrowserIT {
     @BeforeEach
     void openTab() {
         page = BROWSER.tab(ColorScheme.LIGHT, 1440);
-        ConsoleBrowser.useSession(page, gateway.console(), session);
+        ConsoleBrowser.useSession(page, gateway.consoleUrl(), session);
     }
 
     @AfterAll
@@ -109,22 +112,22 @@ class ConsoleBrowserIT {
         return node;
     }
 
-    private static void open(Page in, String path) {
-        in.navigate(gateway.console() + path);
-        assertThat(in.locator("#live-state")).hasText("Live");
-        in.evaluate("window.sameDocument = true");
+    private static void open(Page tab, String path) {
+        tab.navigate(gateway.consoleUrl() + path);
+        assertThat(tab.locator("#live-state")).hasText("Live");
+        tab.evaluate("window.sameDocument = true");
     }
 
-    private static Locator row(Page in, int id) {
-        return in.locator("tr[data-node-id='" + id + "']");
+    private static Locator row(Page tab, int id) {
+        return tab.locator("tr[data-node-id='" + id + "']");
     }
 
-    private static double number(Page in, String script) {
-        return ((Number) in.evaluate(script)).doubleValue();
+    private static double evaluateNumber(Page tab, String script) {
+        return ((Number) tab.evaluate(script)).doubleValue();
     }
 
     @Test
-    void aNodeThatJoins_isSeenWithoutAReload() {
+    void aJoiningNode_appearsWithoutAReload() {
         open(page, "/namespaces/alpha");
         for (int id = 3; id <= 5; id++) {
             join("alpha", id, Map.of());
@@ -134,7 +137,7 @@ class ConsoleBrowserIT {
     }
 
     @Test
-    void tenThousandNodes_areFilteredAndPaged_andExportedAsFiltered() throws IOException {
+    void tenThousandNodes_canBeFilteredAndPaged_andTheExportUsesTheFilter() throws IOException {
         open(page, "/namespaces/many");
         page.locator("#filter-text").fill(StoredNodes.NORTH);
         assertThat(page.getByTestId("found")).hasText("2 500 of 10 000");
@@ -148,13 +151,17 @@ class ConsoleBrowserIT {
         List<String> lines = Files.readAllLines(csv.path());
         assertThat(lines.subList(1, lines.size()))
                 .extracting(line -> Integer.valueOf(line.substring(0, line.indexOf(','))))
-                .containsExactlyElementsOf(
-                        IntStream.rangeClosed(1, MANY / 4).mapToObj(i -> 4 * i).toList());
+                .containsExactlyElementsOf(IntStream.rangeClosed(1, LARGE_NODE_COUNT / 4)
+                        .mapToObj(i -> 4 * i)
+                        .toList());
     }
 
-    /** At most 200 kB until the overview is there, scripts and styles included, and 20 kB for a change. */
+    /**
+     * Verifies that loading the overview transfers at most 200 kB, including scripts and styles, and that a live update
+     * transfers at most 20 kB.
+     */
     @Test
-    void amongTenThousandNodes_theOverviewAndAChangeAreSmall() {
+    void withTenThousandNodes_theOverviewAndUpdatesTransferFewBytes() {
         var network = page.context().newCDPSession(page);
         var cache = new JsonObject();
         cache.addProperty("cacheDisabled", true);
@@ -162,7 +169,7 @@ class ConsoleBrowserIT {
         network.send("Network.setCacheDisabled", cache);
         open(page, "/");
         page.waitForFunction("() => performance.getEntriesByName('first-contentful-paint').length > 0");
-        double bytes = number(
+        double bytes = evaluateNumber(
                 page,
                 "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]"
                         + ".reduce((sum, entry) => sum + entry.transferSize, 0)");
@@ -172,58 +179,59 @@ class ConsoleBrowserIT {
             open(page, path);
             String revision = page.locator("#revision").getAttribute("data-revision");
             page.evaluate("performance.clearResourceTimings()");
-            join("many", MANY + 1, Map.of("zone", "moved" + path.length())).close();
+            join("many", LARGE_NODE_COUNT + 1, Map.of("zone", "moved" + path.length()))
+                    .close();
             page.waitForFunction("seen => document.getElementById('revision').dataset.revision !== seen", revision);
-            double largest = number(
+            double largest = evaluateNumber(
                     page, "Math.max(...performance.getEntriesByType('resource').map((entry) => entry.transferSize))");
             assertThat(largest).isBetween(100.0, 20_000.0);
         }
     }
 
     @Test
-    void aNodeIsRemoved_byKeysAlone() throws IOException {
+    void aNode_canBeRemovedUsingOnlyTheKeyboard() throws IOException {
         MemberNode node = join("alpha", 9, Map.of());
         page.context().clearCookies();
-        page.navigate(gateway.console());
-        press(page, "Tab", "#user");
+        page.navigate(gateway.consoleUrl());
+        pressUntilFocused(page, "Tab", "#user");
         page.keyboard().type("admin");
-        press(page, "Tab", "#password");
+        pressUntilFocused(page, "Tab", "#password");
         page.keyboard().type(gateway.consolePassword());
         page.keyboard().press("Enter");
         assertThat(page.locator("#live-state")).hasText("Live");
         page.keyboard().press("g");
         page.keyboard().press("n");
         assertThat(page.locator("#ns-alpha")).isVisible();
-        press(page, "j", "#ns-alpha");
+        pressUntilFocused(page, "j", "#ns-alpha");
         page.keyboard().press("Enter");
         assertThat(page.locator("#node-9")).isVisible();
-        press(page, "j", "#node-9");
+        pressUntilFocused(page, "j", "#node-9");
         page.keyboard().press("Enter");
         assertThat(page).hasURL(Pattern.compile("/nodes/9$"));
-        press(page, "Tab", "a[href$='/nodes/9/remove']");
+        pressUntilFocused(page, "Tab", "a[href$='/nodes/9/remove']");
         page.keyboard().press("Enter");
-        assertThat(page.locator("#because")).isVisible();
-        press(page, "Tab", "#because");
-        page.keyboard().type("its machine is taken away");
+        assertThat(page.locator("#reason")).isVisible();
+        pressUntilFocused(page, "Tab", "#reason");
+        page.keyboard().type("the machine is being decommissioned");
         page.keyboard().press("Enter");
         assertThat(page).hasURL(Pattern.compile("/namespaces/alpha$"));
         assertThat(row(page, 9)).hasCount(0);
         node.close();
     }
 
-    /** Until this element has the focus, which a person sees move. */
-    private static void press(Page in, String key, String until) {
-        for (int times = 0; times < 200; times++) {
-            if (Boolean.TRUE.equals(in.evaluate("wanted => document.activeElement.matches(wanted)", until))) {
+    /** Presses the key repeatedly until the element that matches the selector has the focus. */
+    private static void pressUntilFocused(Page tab, String key, String selector) {
+        for (int presses = 0; presses < 200; presses++) {
+            if (Boolean.TRUE.equals(tab.evaluate("wanted => document.activeElement.matches(wanted)", selector))) {
                 return;
             }
-            in.keyboard().press(key);
+            tab.keyboard().press(key);
         }
-        throw new AssertionError(until + " cannot be reached by " + key);
+        throw new AssertionError(selector + " cannot be reached by pressing " + key);
     }
 
     @Test
-    void whatANodeWrites_isTextEverywhere() {
+    void nodeMetadata_isEscapedOnEveryPage() {
         join("alpha", 6, Map.of("note", HOSTILE));
         page.setViewportSize(375, 900);
         for (String path : List.of("/namespaces/alpha", "/namespaces/alpha/nodes/6")) {
@@ -234,7 +242,10 @@ class ConsoleBrowserIT {
         }
     }
 
-    /** PageWalkIT checks the pages with fake data. Here, they show a real gateway's 0, 1, 200 and 10,000 nodes. */
+    /**
+     * Checks the pages against a real gateway whose namespaces have 0, 1, 200 and 10,000 nodes. PageWalkIT runs the
+     * same checks against fake data.
+     */
     @Test
     @Tag("long")
     void everyPage_isAccessible_andFitsPhones_withRealData() throws IOException {
@@ -242,10 +253,11 @@ class ConsoleBrowserIT {
         int shown = 0;
         for (String path : pages()) {
             Display.rotating(shown).applyTo(page);
-            int status = page.navigate(gateway.console() + path).status();
+            int status = page.navigate(gateway.consoleUrl() + path).status();
             assertThat(status).as(path).isLessThan(500);
             if (status >= 400 && !path.equals("/nothing")) {
-                continue; // only forms are sent there
+                // Skip routes that reject a GET request, such as those that only accept form submissions.
+                continue;
             }
             problems.addAll(PageChecks.problems(page, "gateway" + path.replaceAll("\\W+", "-")));
             problems.addAll(PageChecks.overflows(page, path, List.of(375, 320)));
@@ -258,7 +270,7 @@ class ConsoleBrowserIT {
         List<String> pages =
                 new ArrayList<>(List.of("/namespaces/none", "/namespaces/one", "/namespaces/some?size=20"));
         for (String route : ConsoleRoutes.all(gateway, dir.resolve("routes"))) {
-            if (route.matches("/(?!api/|search)[^*]*") && !ConsoleRoutes.NOBODYS.contains(route)) {
+            if (route.matches("/(?!api/|search)[^*]*") && !ConsoleRoutes.NON_TENANT_ROUTES.contains(route)) {
                 pages.add(ConsoleRoutes.path(route, "many", 1, "1"));
             }
         }
@@ -267,13 +279,13 @@ class ConsoleBrowserIT {
     }
 
     @Test
-    void aCutStream_comesBackByItself_withWhatHappenedMeanwhile() throws IOException {
-        int port = URI.create(gateway.console()).getPort();
+    void aBrokenEventStream_reconnectsAndShowsMissedChanges() throws IOException {
+        int port = URI.create(gateway.consoleUrl()).getPort();
         try (Relay relay = new Relay(port)) {
             page.navigate("https://" + relay.target() + "/namespaces/alpha");
             assertThat(page.locator("#live-state")).hasText("Live");
-            noteStates(page);
-            relay.hangUp();
+            recordConnectionStates(page);
+            relay.closeConnections();
             join("alpha", 7, Map.of());
             assertThat(row(page, 7)).isVisible();
             assertThat(page.locator("#live-state")).hasText("Live");
@@ -281,9 +293,12 @@ class ConsoleBrowserIT {
         }
     }
 
-    /** A state may last for less than a look takes. */
-    private static void noteStates(Page in) {
-        in.evaluate("""
+    /**
+     * Appends each new state of the page's connection indicator to {@code window.states}. Polling the indicator instead
+     * could miss a brief disconnect.
+     */
+    private static void recordConnectionStates(Page tab) {
+        tab.evaluate("""
                 () => {
                   window.states = [];
                   const pill = document.getElementById('live');
@@ -292,14 +307,14 @@ class ConsoleBrowserIT {
     }
 
     @Test
-    void aStoppedGateway_isMissed_andIsBackWithoutAReload() throws Exception {
+    void aGatewayRestart_showsDisconnected_thenRecoversWithoutAReload() throws Exception {
         open(page, "/namespaces/alpha");
         assertThat(row(page, 1)).isVisible();
         gateway.close();
         assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d"));
         assertThat(row(page, 1)).isVisible();
 
-        gateway = start(gateway.port(), URI.create(gateway.console()).getPort());
+        gateway = start(gateway.port(), URI.create(gateway.consoleUrl()).getPort());
         assertThat(page.locator("#live-state")).hasText("Live");
         join("alpha", 8, Map.of());
         assertThat(row(page, 8)).isVisible();

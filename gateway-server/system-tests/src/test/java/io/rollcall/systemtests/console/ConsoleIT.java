@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An administrator's first visit in Chromium, with a real gateway and the nodes of two tenants. */
+/** Tests an administrator's first visit in Chromium, with a real gateway and nodes in two namespaces. */
 @Tag("browser")
 class ConsoleIT {
     private static final long INCARNATION = 1;
@@ -40,49 +40,52 @@ class ConsoleIT {
             NodeCalls.register(second, 2, INCARNATION);
             NodeCalls.register(third, 3, INCARNATION);
             NodeCalls.register(beta, 1, INCARNATION);
-            NodeCalls.lead(first, 1, INCARNATION, 1);
+            NodeCalls.reportLeader(first, 1, INCARNATION, 1);
 
             Page page = BROWSER.tab(ColorScheme.LIGHT, 1440);
-            page.navigate(gateway.console());
+            page.navigate(gateway.consoleUrl());
             ConsoleBrowser.signInFirstTime(page, gateway.consolePassword());
             assertThat(page.locator("[data-namespace=alpha]").first()).isVisible();
             assertThat(page.locator("[data-namespace=beta]").first()).isVisible();
             ConsoleBrowser.screenshot(page, "overview-light");
 
-            page.navigate(gateway.console() + "/namespaces/alpha");
+            page.navigate(gateway.consoleUrl() + "/namespaces/alpha");
             for (int id : List.of(1, 2, 3)) {
                 assertThat(row(page, id)).hasAttribute("data-state", "active");
             }
             Locator leader = page.locator("tr[data-leader=true]");
             assertThat(leader).hasAttribute("data-node-id", "1");
             assertThat(page.getByTestId("leader").first()).containsText("1");
-            assertThat(page.locator(".ring .spoke.agrees")).isAttached(); // the leader has named itself
-            assertThat(page.getByTestId("chart-silence")).containsText(Pattern.compile("p99\\s*\\d+.* s"));
+            assertThat(page.locator(".ring a:has(.elected) title"))
+                    .hasText("node 1, leader; reported leader: node 1, term 1");
+            assertThat(page.getByTestId("chart-heartbeat-age")).containsText(Pattern.compile("p99\\s*\\d+.* s"));
             ConsoleBrowser.screenshot(page, "namespace-light");
 
-            // The leader sends no heartbeats.
+            // Advance the clock past the node timeout. Only nodes 2 and 3 send heartbeats meanwhile, so the leader's
+            // lease expires.
             for (int round = 0; round < 4; round++) {
                 gateway.elapse(Duration.ofSeconds(2));
-                NodeCalls.beat(second, 2, INCARNATION);
-                NodeCalls.beat(third, 3, INCARNATION);
+                NodeCalls.heartbeat(second, 2, INCARNATION);
+                NodeCalls.heartbeat(third, 3, INCARNATION);
             }
             assertThat(row(page, 1)).hasAttribute("data-state", "failed");
-            NodeCalls.lead(second, 2, INCARNATION, 2);
+            NodeCalls.reportLeader(second, 2, INCARNATION, 2);
             assertThat(leader).hasAttribute("data-node-id", "2");
 
-            // The page of a node that still runs, with what the gateway knows of it.
-            page.navigate(gateway.console() + "/namespaces/alpha/nodes/2");
+            // Open the detail page of a node that is still running.
+            page.navigate(gateway.consoleUrl() + "/namespaces/alpha/nodes/2");
             assertThat(page.getByTestId("credentials")).containsText("/ns/alpha/node/2");
-            // The gateway records a node's heartbeats from the first visit to its page.
+            // The gateway starts recording a node's heartbeat history only when the node's page is first visited.
             for (int ticks = 2; ticks <= 3; ticks++) {
                 gateway.elapse(Duration.ofSeconds(1));
-                NodeCalls.beat(second, 2, INCARNATION);
+                NodeCalls.heartbeat(second, 2, INCARNATION);
                 assertThat(page.getByTestId("heartbeats").locator(".tick")).hasCount(ticks);
             }
             ConsoleBrowser.screenshot(page, "node-light");
-            page.navigate(gateway.console() + "/events?namespace=alpha&kind=change&node=1");
-            assertThat(page.locator("main")).containsText("node 1 failed");
-            page.navigate(gateway.console() + "/connect?namespace=alpha&node=2");
+            page.navigate(gateway.consoleUrl() + "/events?namespace=alpha&kind=change&node=1");
+            assertThat(page.locator("main"))
+                    .containsText("Node 1 failed (lease expired); the cluster was left without a leader in term 1");
+            page.navigate(gateway.consoleUrl() + "/connect?namespace=alpha&node=2");
             assertThat(page.locator("[data-testid=steps] li[data-state=done]")).hasCount(5);
         }
     }

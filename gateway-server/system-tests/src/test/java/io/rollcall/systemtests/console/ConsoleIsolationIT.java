@@ -27,55 +27,61 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** I1 with the real gateway: a GET and a POST to every route that the console serves. */
+/** Tests tenant isolation (I1) against a real gateway by sending a GET and a POST to every console route. */
 class ConsoleIsolationIT {
-    private static final String OTHER = "tenant-marked";
-    /** So long that no hash and no time contains it by chance. */
-    private static final int OTHERS_NODE = 777_000_777;
+    private static final String OTHER_NAMESPACE = "tenant-marked";
+    /**
+     * A node id that belongs to the other tenant. The test searches responses for this id, so the id must be long
+     * enough not to appear by chance in a hash or timestamp.
+     */
+    private static final int OTHER_NODE_ID = 777_000_777;
 
     private static final Pattern LINE = Pattern.compile("\"line\":(\\d+)");
 
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(builder -> builder.nodes(
-                    List.of(NodeRange.of("alpha", 1, 1), NodeRange.of(OTHER, OTHERS_NODE, OTHERS_NODE)))
+                    List.of(NodeRange.of("alpha", 1, 1), NodeRange.of(OTHER_NAMESPACE, OTHER_NODE_ID, OTHER_NODE_ID)))
             .options("--heartbeat-interval", "1h", "--node-timeout", "1d"));
 
     @Test
-    void i1_oneTenantsAdministrator_learnsAndChangesNothingOfAnother_onAnyRoute(
-            InProcessGateway gateway, @TempDir Path dir) throws Exception {
+    void i1_aTenantAdministrator_cannotReadOrChangeAnotherTenant_onAnyRoute(InProcessGateway gateway, @TempDir Path dir)
+            throws Exception {
         register(gateway, "alpha", 1, "own");
-        register(gateway, OTHER, OTHERS_NODE, "marked");
+        register(gateway, OTHER_NAMESPACE, OTHER_NODE_ID, "marked");
         ConsoleHttp admin = new ConsoleHttp(gateway);
         admin.signIn("admin", gateway.consolePassword());
-        assertThat(admin.page("/namespaces/" + OTHER)).contains("marked", "data-node-id=\"" + OTHERS_NODE + "\"");
+        assertThat(admin.page("/namespaces/" + OTHER_NAMESPACE))
+                .contains("marked", "data-node-id=\"" + OTHER_NODE_ID + "\"");
         Matcher line = await("an event of the other tenant")
-                .until(() -> LINE.matcher(admin.page("/api/v1/audit?namespace=" + OTHER)), Matcher::find);
+                .until(() -> LINE.matcher(admin.page("/api/v1/audit?namespace=" + OTHER_NAMESPACE)), Matcher::find);
         String event = line.group(1);
-        String before = admin.page("/api/v1/namespaces/" + OTHER);
+        String before = admin.page("/api/v1/namespaces/" + OTHER_NAMESPACE);
         ConsoleHttp anna = new ConsoleHttp(gateway);
         anna.signIn("anna", admin.addAccount("anna", "administrator", "alpha"));
 
         for (String route : ConsoleRoutes.all(gateway, dir)) {
-            if (ConsoleRoutes.NOBODYS.contains(route) || route.contains("*")) {
+            if (ConsoleRoutes.NON_TENANT_ROUTES.contains(route) || route.contains("*")) {
                 continue;
             }
-            for (String namespace : Set.of(OTHER, "alpha")) {
-                String path = ConsoleRoutes.path(route, namespace, OTHERS_NODE, event);
+            for (String namespace : Set.of(OTHER_NAMESPACE, "alpha")) {
+                String path = ConsoleRoutes.path(route, namespace, OTHER_NODE_ID, event);
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
                     assertThat(content(anna, path, headers).replace(path, ""))
                             .as(path)
-                            .doesNotContain("marked", Integer.toString(OTHERS_NODE));
+                            .doesNotContain("marked", Integer.toString(OTHER_NODE_ID));
                 }
             }
-            String path = ConsoleRoutes.path(route, OTHER, OTHERS_NODE, event);
-            int status = anna.submit(path, Map.of("because", "to see", "confirmed", "yes", "role", "viewer"))
+            String path = ConsoleRoutes.path(route, OTHER_NAMESPACE, OTHER_NODE_ID, event);
+            int status = anna.submit(path, Map.of("reason", "isolation test", "confirmed", "yes", "role", "viewer"))
                     .statusCode();
             assertThat(status).as("POST " + path).isGreaterThanOrEqualTo(400);
         }
-        assertThat(admin.page("/api/v1/namespaces/" + OTHER)).isEqualTo(before);
+        assertThat(admin.page("/api/v1/namespaces/" + OTHER_NAMESPACE)).isEqualTo(before);
     }
 
-    /** The node becomes the leader, so that no warning about a missing leader appears during the test. */
+    /**
+     * Registers a node and reports it as the leader, so that no warning about a missing leader appears during the test.
+     */
     private static void register(InProcessGateway gateway, String namespace, int id, String note) throws Exception {
         try (MemberChannel channel =
                 new MemberChannel(gateway, gateway.certs().namespace(namespace).node(id))) {
@@ -87,16 +93,19 @@ class ConsoleIsolationIT {
                             .setIncarnation(1)
                             .putMetadata("note", note)
                             .build());
-            NodeCalls.lead(channel, id, 1, 1);
+            NodeCalls.reportLeader(channel, id, 1, 1);
         }
     }
 
-    /** The whole answer, or the greeting of a stream, which has the revision. */
+    /**
+     * Returns the response body. A server-sent event stream stays open, so in that case only the first event is
+     * returned.
+     */
     private static String content(ConsoleHttp user, String path, String... headers)
             throws IOException, InterruptedException {
-        HttpResponse<InputStream> answer = user.get(path, BodyHandlers.ofInputStream(), headers);
-        String type = answer.headers().firstValue("Content-Type").orElse("");
-        try (BufferedReader body = new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
+        HttpResponse<InputStream> response = user.get(path, BodyHandlers.ofInputStream(), headers);
+        String type = response.headers().firstValue("Content-Type").orElse("");
+        try (BufferedReader body = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
             return type.startsWith("text/event-stream")
                     ? body.readLine() + body.readLine()
                     : String.join("\n", body.lines().toList());

@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** D1, for the console: accounts and sessions are there after kill -9. */
+/** Tests durability (D1) for the console: accounts and sessions survive {@code kill -9}. */
 class ConsoleRestartIT {
     @TempDir
     private Path dir;
 
     @Test
-    void whoHasSignedIn_isStillSignedIn_afterTheGatewayWasKilled() throws Exception {
+    void aSignedInUser_staysSignedIn_afterTheGatewayIsKilled() throws Exception {
         String cookie;
         try (GatewayProcess gateway = GatewayProcess.start(dir)) {
             ConsoleHttp admin = new ConsoleHttp(gateway);

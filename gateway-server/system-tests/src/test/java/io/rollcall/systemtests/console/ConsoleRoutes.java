@@ -5,7 +5,7 @@ import io.rollcall.adminui.AdminConsole.Settings;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.Subscription;
-import io.rollcall.adminui.ThreadWatch;
+import io.rollcall.adminui.ThreadMonitor;
 import io.rollcall.server.store.SqliteConsoleStore;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;
@@ -16,10 +16,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The paths that the console serves, from the console itself: a test of all of them cannot forget a new one. */
+/**
+ * Lists the console's HTTP routes by querying the console itself. A test that iterates over this list automatically
+ * covers newly added routes.
+ */
 final class ConsoleRoutes {
-    /** What belongs to the person who asks, or to nobody. */
-    static final Set<String> NOBODYS = Set.of(
+    /** Routes that serve no tenant data: they are either global or specific to the signed-in user. */
+    static final Set<String> NON_TENANT_ROUTES = Set.of(
             "/account",
             "/assets/{version}/{name}",
             "/livez",
@@ -32,9 +35,9 @@ final class ConsoleRoutes {
     private ConsoleRoutes() {}
 
     /**
-     * Starts a console that shows nothing, for its list.
+     * Returns all routes of the console. Starts a temporary console with a stub backend to list them.
      *
-     * @param scratch a directory of its own
+     * @param scratch the data directory for the temporary console
      */
     static SortedSet<String> all(RunningGateway gateway, Path scratch) throws IOException {
         Files.createDirectories(scratch);
@@ -43,12 +46,16 @@ final class ConsoleRoutes {
                 new Settings("localhost", 0, identity.resolve("cert.pem"), identity.resolve("key.pem"), scratch);
         try (SqliteConsoleStore store = SqliteConsoleStore.open(scratch);
                 AdminConsole console =
-                        AdminConsole.start(settings, store, nothing(), ConsoleAudit.NONE, ThreadWatch.NONE)) {
+                        AdminConsole.start(settings, store, stubBackend(), ConsoleAudit.NONE, ThreadMonitor.NONE)) {
             return new TreeSet<>(console.paths());
         }
     }
 
-    /** @param line of an event */
+    /**
+     * Returns the route's path, with placeholders such as <code>{id}</code> replaced by the given values.
+     *
+     * @param line a line number in the audit log, for routes that show a single audit event
+     */
     static String path(String route, String namespace, int node, String line) {
         return route.replace("{name}", namespace)
                 .replace("{id}", Integer.toString(node))
@@ -57,7 +64,7 @@ final class ConsoleRoutes {
                 .replaceAll("\\{\\w+}", "none");
     }
 
-    private static ConsoleBackend nothing() {
+    private static ConsoleBackend stubBackend() {
         return (ConsoleBackend) Proxy.newProxyInstance(
                 ConsoleRoutes.class.getClassLoader(),
                 new Class<?>[] {ConsoleBackend.class},

@@ -11,7 +11,7 @@ import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
-import io.rollcall.systemtests.harness.Tenancy;
+import io.rollcall.systemtests.harness.TenantFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,15 +33,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** People of a real Keycloak, whose server has a private CA, sign in to the console on Keycloak's own pages. */
+/**
+ * Tests console sign-in through the login page of a real Keycloak server. Keycloak's certificate is issued by a private
+ * CA.
+ */
 @Tag("long")
 @Tag("browser")
 class KeycloakIT {
-    /** Where the build unpacks it, for {@code scripts/test --all} alone. */
-    private static final Path PROGRAM = Checkout.path("gateway-server/system-tests/target/keycloak");
+    /**
+     * The directory into which the build unpacks Keycloak. This directory exists only in runs of
+     * {@code scripts/test --all}.
+     */
+    private static final Path DISTRIBUTION = Checkout.path("gateway-server/system-tests/target/keycloak");
 
-    private static final Duration START = Duration.ofMinutes(10);
-    private static final String SECRET = "known to both";
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+    private static final String SECRET = "test client secret";
 
     @RegisterExtension
     static final ConsoleBrowser BROWSER = new ConsoleBrowser();
@@ -50,10 +56,10 @@ class KeycloakIT {
     private Path dir;
 
     @Test
-    void aMemberOfAGroup_signsInOnKeycloaksPages_withTheGroupsRole() throws Exception {
+    void aGroupMember_signsInThroughKeycloak_andGetsTheGroupsRole() throws Exception {
         int port = freePort();
         String issuer = "https://localhost:" + port + "/realms/office";
-        CertificateIssuer office = Tenancy.newAuthority("office");
+        CertificateIssuer office = TenantFiles.newAuthority("office");
         Path ca = Files.writeString(
                 dir.resolve("office-ca.pem"), office.credential().certificatePem());
         Path secret = Files.writeString(dir.resolve("secret"), SECRET + "\n");
@@ -66,23 +72,24 @@ class KeycloakIT {
                         "--oidc-client-secret",
                         secret.toString(),
                         "--oidc-roles",
-                        "makers=operator:alpha");
-                ChildProcess keycloak =
-                        keycloak(port, office.certificate(CertificateSpec.server("CN=login")), gateway.console())) {
+                        "developers=operator:alpha");
+                ChildProcess keycloak = startKeycloak(
+                        port, office.certificate(CertificateSpec.server("CN=login")), gateway.consoleUrl())) {
             try {
-                awaitAnswer(keycloak, ca, URI.create(issuer + "/.well-known/openid-configuration"));
-                signIn(BROWSER.tab(ColorScheme.LIGHT, 1440), gateway.console());
+                awaitReady(keycloak, ca, URI.create(issuer + "/.well-known/openid-configuration"));
+                signIn(BROWSER.tab(ColorScheme.LIGHT, 1440), gateway.consoleUrl());
             } finally {
-                keycloak.terminate(); // its start script passes on this signal alone
+                keycloak.terminate(); // Stop with SIGTERM, which Keycloak's start script forwards to the server.
+                // SIGKILL would stop only the script.
             }
         }
     }
 
     private static void signIn(Page page, String console) {
         page.navigate(console + "/account");
-        page.click("a[href^='/signin/issuer']");
+        page.click("a[href^='/signin/oidc']");
         page.fill("#username", "anna");
-        page.fill("#password", "a password of the office");
+        page.fill("#password", "the test user password");
         page.click("#kc-login");
         page.waitForURL(Pattern.compile("^" + Pattern.quote(console) + "/account$"));
         assertThat(page.textContent("main")).contains("issuer/anna", "operator of alpha");
@@ -94,10 +101,13 @@ class KeycloakIT {
         }
     }
 
-    /** It keeps its realm in its own directory, so each run has a copy. */
-    private ChildProcess keycloak(int port, Credential identity, String console) throws IOException {
+    /**
+     * Starts Keycloak from a fresh copy of the distribution, because Keycloak stores its realms in its installation
+     * directory.
+     */
+    private ChildProcess startKeycloak(int port, Credential identity, String console) throws IOException {
         Path home = dir.resolve("keycloak");
-        try (Stream<Path> versions = Files.list(PROGRAM)) {
+        try (Stream<Path> versions = Files.list(DISTRIBUTION)) {
             copy(versions.findFirst().orElseThrow(), home);
         }
         Path realm = Files.createDirectories(home.resolve("data/import")).resolve("office.json");
@@ -126,14 +136,14 @@ class KeycloakIT {
         }
     }
 
-    private static void awaitAnswer(ChildProcess keycloak, Path ca, URI address)
+    private static void awaitReady(ChildProcess keycloak, Path ca, URI address)
             throws IOException, GeneralSecurityException {
         HttpClient http =
                 HttpClient.newBuilder().sslContext(ConsoleHttp.trusting(ca)).build();
         Awaitility.await("Keycloak")
-                .atMost(START)
+                .atMost(START_TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
-                .failFast("Keycloak has ended", () -> !keycloak.isAlive())
+                .failFast("Keycloak has exited", () -> !keycloak.isAlive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> http.send(HttpRequest.newBuilder(address).build(), BodyHandlers.discarding())
                                 .statusCode()
@@ -142,12 +152,12 @@ class KeycloakIT {
 
     private static final String REALM = """
             {"realm": "office", "enabled": true, "sslRequired": "none",
-             "groups": [{"name": "makers"}],
+             "groups": [{"name": "developers"}],
              "users": [{"username": "anna", "enabled": true, "email": "anna@office.example", "emailVerified": true,
-               "firstName": "Anna", "lastName": "Miller", "groups": ["/makers"],
-               "credentials": [{"type": "password", "value": "a password of the office"}]}],
+               "firstName": "Anna", "lastName": "Miller", "groups": ["/developers"],
+               "credentials": [{"type": "password", "value": "the test user password"}]}],
              "clients": [{"clientId": "rollcall", "enabled": true, "publicClient": false, "secret": "%1$s",
-               "standardFlowEnabled": true, "redirectUris": ["%2$s/signin/issuer/answer"],
+               "standardFlowEnabled": true, "redirectUris": ["%2$s/signin/oidc/callback"],
                "attributes": {"pkce.code.challenge.method": "S256"},
                "protocolMappers": [{"name": "groups", "protocol": "openid-connect",
                  "protocolMapper": "oidc-group-membership-mapper",

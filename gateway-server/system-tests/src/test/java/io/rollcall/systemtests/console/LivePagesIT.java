@@ -10,7 +10,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleFixture;
 import io.rollcall.adminui.FakeBackend;
-import io.rollcall.adminui.SmallIssuer;
+import io.rollcall.adminui.FakeOidcProvider;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The console in Chromium: what a person sees, without a reload. */
+/** Tests live page updates, themes and sign-in flows of the console in Chromium. */
 class LivePagesIT extends ChromiumIT {
 
     @Test
     void changes_appearWithoutAReload() throws IOException {
-        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1), FakeBackend.node(2)));
+        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1), FakeBackend.node(2)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
         page.evaluate("window.sameDocument = true");
@@ -45,7 +45,7 @@ class LivePagesIT extends ChromiumIT {
         assertThat(page.locator("tr[data-node-id='5']")).isVisible();
         assertThat(page.locator("#live-state")).hasText("Live");
 
-        // Focus stays where it was though the row was drawn anew.
+        // The focused link must keep the focus when a live update replaces the table row that contains the link.
         page.navigate(url("/namespaces"));
         page.locator("#ns-alpha").focus();
         fixture.backend.join("alpha", FakeBackend.node(6));
@@ -55,8 +55,8 @@ class LivePagesIT extends ChromiumIT {
     }
 
     @Test
-    void lostConnection_saysSinceWhen_andKeepsTheLastData() throws IOException {
-        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1)));
+    void lostConnection_showsTheDisconnectTime_andKeepsTheLastData() throws IOException {
+        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
         fixture.close();
@@ -66,11 +66,11 @@ class LivePagesIT extends ChromiumIT {
     }
 
     @Test
-    void endedSession_leadsToTheSignInPage_andBack() throws IOException {
-        fixture.backend.found("alpha", 41, List.of(FakeBackend.leader(1)));
+    void expiredSession_redirectsToSignIn_andBack() throws IOException {
+        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
-        fixture.pass(Duration.ofMinutes(31));
+        fixture.advanceTime(Duration.ofMinutes(31));
         assertThat(page).hasURL(Pattern.compile("/signin\\?next=%2Fnamespaces%2Falpha$"));
         signIn(page, "admin", fixture.password());
         assertThat(page).hasURL(url("/namespaces/alpha"));
@@ -79,7 +79,7 @@ class LivePagesIT extends ChromiumIT {
     @Test
     void hostileMetadata_isShownAndNeverRuns() throws IOException {
         String hostile = "<img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
-        fixture.backend.found(
+        fixture.backend.putNamespace(
                 "alpha", 1, List.of(FakeBackend.node(1, NodeState.ACTIVE, Duration.ZERO, Map.of("note", hostile))));
         Page page = open(ColorScheme.LIGHT, 375, "/namespaces/alpha");
         assertThat(page.locator("tr[data-node-id='1']")).containsText("<script>window.owned=1</script>");
@@ -107,30 +107,30 @@ class LivePagesIT extends ChromiumIT {
 
     @ParameterizedTest
     @MethodSource("accountDisplays")
-    void accounts_areMadeAndUsed_byPeople(Display display) throws IOException {
-        foundTwoNamespaces();
+    void accountsAndTokens_canBeCreated_andANewUserCanSignIn(Display display) throws IOException {
+        addTwoNamespaces();
         String user = "a.person-with-a-long-name@department.example";
         Page page = open(display.scheme(), display.width(), "/accounts");
         page.getByLabel("User name").fill(user);
         page.getByLabel("Role").selectOption("operator");
-        page.getByLabel("Namespaces, with spaces between").fill("orders-raft");
+        page.getByLabel("Namespaces (space-separated)").fill("orders-raft");
         click(page, "Add account");
-        String oneTime = page.getByTestId("secret").textContent();
+        String oneTimePassword = page.getByTestId("secret").textContent();
         check(page, "account-added-" + display);
         page.navigate(url("/tokens"));
-        page.getByLabel("Name, such as the program's").fill("backup-job");
-        page.getByLabel("Where").selectOption("all");
+        page.getByLabel("Token name").fill("backup-job");
+        page.getByLabel("Scope").selectOption("all");
         click(page, "Create token");
         assertThat(page.getByTestId("secret")).isVisible();
         check(page, "token-added-" + display);
 
         page.context().clearCookies();
         page.navigate(url("/namespaces/orders-raft"));
-        signIn(page, user, oneTime);
+        signIn(page, user, oneTimePassword);
         assertThat(page.getByRole(AriaRole.HEADING)).hasText("Choose a password");
         check(page, "password-" + display);
-        page.locator("#new_password").fill("a password of one's own");
-        page.locator("#new_password_again").fill("a password of one's own");
+        page.locator("#new_password").fill("a newly chosen password");
+        page.locator("#new_password_again").fill("a newly chosen password");
         click(page, "Set password");
         assertThat(page).hasURL(url("/namespaces/orders-raft"));
         assertThat(page.getByTestId("nav-namespaces")).hasText("1");
@@ -139,17 +139,20 @@ class LivePagesIT extends ChromiumIT {
         assertThat(BROWSER.errors()).isEmpty();
     }
 
-    /** A browser sends no strict cookie after a redirect from another site: only a real one shows that it works. */
+    /**
+     * The session cookie is SameSite=Strict, so browsers omit it after a redirect from the OIDC provider's site. Only a
+     * real browser can verify that sign-in works anyway.
+     */
     @Test
-    void issuer_signsPeopleIn_acrossSites() throws Exception {
+    void oidcSignIn_worksAcrossSites() throws Exception {
         fixture.close();
-        try (SmallIssuer issuer = new SmallIssuer()) {
-            issuer.groups = List.of("makers");
-            fixture = ConsoleFixture.withIssuer(directory, issuer, "makers=operator:orders-raft");
-            foundTwoNamespaces();
+        try (FakeOidcProvider issuer = new FakeOidcProvider()) {
+            issuer.groups = List.of("developers");
+            fixture = ConsoleFixture.withOidcProvider(directory, issuer, "developers=operator:orders-raft");
+            addTwoNamespaces();
             Page page = BROWSER.tab(ColorScheme.DARK, 375);
             page.navigate(url("/namespaces/orders-raft"));
-            check(page, "signin-issuer-375");
+            check(page, "signin-oidc-375");
             page.getByText("Single sign-on").click();
             assertThat(page).hasURL(url("/namespaces/orders-raft"));
             assertThat(page.getByTestId("user")).hasText("issuer/anna");
@@ -158,9 +161,9 @@ class LivePagesIT extends ChromiumIT {
         }
     }
 
-    private void foundTwoNamespaces() {
-        fixture.backend.found("orders-raft", 41, SampleNodes.nodes(1, 5, 0));
-        fixture.backend.found("vision-train", 68, SampleNodes.mixed(11, 7));
+    private void addTwoNamespaces() {
+        fixture.backend.putNamespace("orders-raft", 41, SampleNodes.nodes(1, 5, 0));
+        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(11, 7));
     }
 
     private static void signIn(Page page, String user, String password) {

@@ -6,22 +6,26 @@ import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
+import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.FakeBackend;
-import io.rollcall.adminui.Happenings;
+import io.rollcall.adminui.SampleEvents;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The pages about nodes and events, in Chromium. */
+/** Tests the node and event pages in Chromium. */
 class NodePagesIT extends ChromiumIT {
     @Test
-    void aFilter_isAppliedWhileTyped_andStaysWhileThePageLives() throws IOException {
-        fixture.backend.found("vision-train", 68, SampleNodes.mixed(1, 300));
+    void aFilter_isAppliedWhileTyping_andSurvivesLiveUpdates() throws IOException {
+        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, 300));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
         page.locator("#filter-text").pressSequentially("10.0.0.28");
         assertThat(page.getByTestId("found")).hasText("11 of 300");
@@ -39,36 +43,105 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
-    void copyButtons_copy() throws IOException {
-        fixture.backend.found("vision-train", 68, SampleNodes.mixed(11, 6));
+    void theApiMenu_opensWithTheKeyboard_followsTheFilter_andCopiesCommands() throws IOException {
+        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(11, 6));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
         page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
-        page.locator(".same [data-copy]").click();
+        page.locator("#filter-state").selectOption("active");
+        Locator link = page.locator("#api a");
+        assertThat(link).hasText("/api/v1/namespaces/vision-train/nodes?state=active");
+        assertThat(link).isHidden();
+
+        page.locator("#api summary").press("Enter");
+        fixture.backend.join("vision-train", FakeBackend.node(18));
+        assertThat(page.locator("#node-18")).isVisible();
+        assertThat(link).isVisible();
+        page.locator("#api [data-copy^=scripts]").click();
         String command =
                 "scripts/rollcall nodes --target localhost:8090 --credentials dev-certs/vision-train/operator-admin";
         await().pollInSameThread().until(() -> command.equals(page.evaluate("navigator.clipboard.readText()")));
+        PageChecks.check(page, "api-menu");
+
+        page.keyboard().press("Escape");
+        assertThat(link).isHidden();
+        assertThat(page.locator("#api summary")).isFocused();
+    }
+
+    /** Uses the accounts page, which has no live updates, to verify that copy buttons also work on static pages. */
+    @Test
+    void aCopyButton_restoresItsOwnLabel() throws IOException {
+        Page page = open(ColorScheme.LIGHT, 1440, "/accounts");
+        page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
+        page.locator("#api summary").click();
+        Locator button = page.locator("#api [data-copy]");
+        button.evaluate("button => button.textContent = 'Copy command'");
+        // Intercept the timer that restores the label, so that the test can fire it manually instead of waiting.
+        page.evaluate("() => { window.setTimeout = (callback) => { window.restoreLabel = callback; }; }");
+        button.click();
+        assertThat(button).hasText("Copied");
+        page.evaluate("restoreLabel()");
+        assertThat(button).hasText("Copy command");
     }
 
     @Test
-    void aCellOfALargeNamespace_leadsToItsNode() throws IOException {
-        fixture.backend.found("vision-train", 68, SampleNodes.mixed(1, 10_000));
+    void theLeader_theCounts_andSeveralNodes_areOnTheFirstScreen() throws IOException {
+        Issue issue = new Issue(Severity.WARNING, "Node 17 failed", Instant.now(), "It is not listed", "Restart it");
+        SampleEvents.fill(fixture.backend.reports(), "vision-train");
+        Page page = signedIn(ColorScheme.LIGHT, 1440);
+        // The page draws 20 nodes as a circle, and 2,000 nodes as a grid with one cell per node.
+        for (int count : List.of(20, 2_000)) {
+            fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, count), issue, issue);
+            page.navigate(url("/namespaces/vision-train"));
+            for (String selector : List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id='4']")) {
+                assertThat(page.locator(selector)).isInViewport(new IsInViewportOptions().setRatio(0.99));
+            }
+        }
+    }
+
+    @Test
+    void quotas_areCollapsedUnlessNearlyFull_andKeepTheUsersChoiceAcrossUpdates() throws IOException {
+        // The fake backend has a quota of 10 nodes. The page treats that quota as nearly full at 8 nodes.
+        fixture.backend.putNamespace("alpha", 1, SampleNodes.nodes(1, 6, 0));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
+        Locator quotas = page.locator("#quotas dl");
+        assertThat(quotas).isHidden();
+        page.locator("#quotas summary").press("Enter");
+        fixture.backend.join("alpha", FakeBackend.node(7));
+        assertThat(quotas).containsText("7 of 10");
+        assertThat(quotas).isVisible();
+        assertThat(page.locator("#quotas summary")).isFocused();
+
+        page.reload();
+        assertThat(quotas).isHidden();
+        fixture.backend.join("alpha", FakeBackend.node(8));
+        assertThat(quotas).isVisible();
+        page.locator("#quotas summary").click();
+        fixture.backend.join("alpha", FakeBackend.node(9));
+        assertThat(quotas).containsText("9 of 10");
+        assertThat(quotas).isHidden();
+    }
+
+    @Test
+    void clickingACellOfALargeNamespace_opensItsNodePage() throws IOException {
+        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, 10_000));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
-        // Well inside, since the page may still move by some pixels.
+        // The nodes are drawn as a grid on a canvas. Click well away from the canvas's edges, because the page layout
+        // may still shift by a few pixels.
         page.locator("canvas").click(new Locator.ClickOptions().setPosition(40, 60));
         assertThat(page).hasURL(Pattern.compile(".*/namespaces/vision-train/nodes/\\d+"));
     }
 
     @Test
-    void whatNodesWrite_neverRuns() throws IOException {
+    void scriptsInNodeData_areNeverExecuted() throws IOException {
         String hostile = "\"><img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
-        fixture.backend.found(
+        fixture.backend.putNamespace(
                 "vision-train",
                 1,
                 List.of(FakeBackend.node(17, NodeState.ACTIVE, Duration.ZERO, Map.of(hostile, hostile))));
         fixture.backend
                 .reports()
-                .happened
-                .add(Happenings.refusal(5, "vision-train", 60, "node/17", "BAD_FIELD", hostile));
+                .recordedEvents
+                .add(SampleEvents.refusal(5, "vision-train", 60, "node/17", "BAD_FIELD", hostile));
         Page page = signedIn(ColorScheme.LIGHT, 320);
         for (String path :
                 List.of("/events", "/events/5", "/namespaces/vision-train", "/namespaces/vision-train/nodes/17")) {

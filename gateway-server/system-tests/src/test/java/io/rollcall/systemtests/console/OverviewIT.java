@@ -11,15 +11,18 @@ import java.io.IOException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The overview and the list of namespaces in Chromium: the map and the keyboard. */
+/**
+ * Tests the overview page and the namespace list in Chromium, including keyboard navigation and the grid that shows one
+ * cell per node.
+ */
 class OverviewIT extends ChromiumIT {
     @Test
-    void theMap_followsAChangeAmongTenThousandNodes_andLeadsToWhatIsClicked() throws IOException {
-        fixture.backend.found("alpha", 3, nodes(1, 9_990, 0));
-        fixture.backend.found("beta", 3, nodes(11, 10, 0));
+    void theMap_updatesWithTenThousandNodes_andOpensTheClickedCell() throws IOException {
+        fixture.backend.putNamespace("alpha", 3, nodes(1, 9_990, 0));
+        fixture.backend.putNamespace("beta", 3, nodes(11, 10, 0));
         Page page = open(ColorScheme.LIGHT, 1440, "/");
         Locator beta = page.locator("#fleet li[data-namespace=beta]");
-        assertThat(beta).containsText("10 active; with a leader");
+        assertThat(beta).containsText("10 active; has a leader");
         page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement = true");
 
         fixture.backend.change("beta", nodes -> nodes(11, 10, 1));
@@ -27,7 +30,7 @@ class OverviewIT extends ChromiumIT {
         assertThat(page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement"))
                 .isEqualTo(true);
 
-        // The cells are as wide as the sprites; the second one is node 12.
+        // At this node count, each node's cell in the grid is 7 pixels wide, so x = 10 is in the second cell (node 12).
         beta.locator("canvas").hover(new Locator.HoverOptions().setPosition(10, 3));
         assertThat(page.getByTestId("fleet-at")).hasText("node 12 of beta: active");
         beta.locator("canvas").click(new Locator.ClickOptions().setPosition(10, 3));
@@ -36,9 +39,9 @@ class OverviewIT extends ChromiumIT {
     }
 
     @Test
-    void everythingCanBeReachedByKeys() throws IOException {
-        fixture.backend.found("alpha", 3, nodes(1, 3, 0));
-        fixture.backend.found("beta", 3, nodes(1, 3, 0));
+    void keyboardShortcuts_navigateTheConsole() throws IOException {
+        fixture.backend.putNamespace("alpha", 3, nodes(1, 3, 0));
+        fixture.backend.putNamespace("beta", 3, nodes(1, 3, 0));
         Page page = open(ColorScheme.DARK, 1440, "/");
         assertThat(page.locator("#live-state")).hasText("Live");
         page.keyboard().press("?");
@@ -72,14 +75,14 @@ class OverviewIT extends ChromiumIT {
     }
 
     @Test
-    void anEmptyGateway_becomesAFullOne_withoutAReload() throws IOException {
+    void theEmptyState_isReplacedByTheFirstNamespace_withoutAReload() throws IOException {
         Page page = open(ColorScheme.LIGHT, 1440, "/");
-        assertThat(page.getByTestId("empty")).containsText("The next step");
-        fixture.backend.found("alpha", 3, nodes(1, 3, 0));
+        assertThat(page.getByTestId("empty")).containsText("Connect your first node");
+        fixture.backend.putNamespace("alpha", 3, nodes(1, 3, 0));
         assertThat(page.locator("#fleet li[data-namespace=alpha] canvas")).isVisible();
         assertThat(page.getByTestId("empty")).hasCount(0);
 
-        fixture.backend.found("<img src=x onerror=window.owned=1>", 3, nodes(1, 3, 0));
+        fixture.backend.putNamespace("<img src=x onerror=window.owned=1>", 3, nodes(1, 3, 0));
         assertThat(page.locator("#fleet li")).hasCount(2);
         assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");
         assertThat(BROWSER.errors()).isEmpty();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Checks that a page is accessible and fits its window. */
+/** Checks that a page meets accessibility rules and does not overflow the browser window horizontally. */
 final class PageChecks {
     private static final int HEIGHT = 900;
 
@@ -23,7 +23,7 @@ final class PageChecks {
                 new Display(ColorScheme.DARK, 1440),
                 new Display(ColorScheme.LIGHT, 375));
 
-        /** Returns each display in turn. */
+        /** Returns the combination of theme and width for the given index, cycling through all combinations. */
         static Display rotating(int index) {
             return ALL.get(index % ALL.size());
         }
@@ -45,7 +45,10 @@ final class PageChecks {
         assertThat(problems(page, name)).isEmpty();
     }
 
-    /** Takes a screenshot, and returns the page's overflow and its violations of axe's accessibility rules. */
+    /**
+     * Takes a screenshot and returns the page's problems: horizontal overflow, and violations found by the axe
+     * accessibility checker.
+     */
     static List<String> problems(Page page, String name) {
         ConsoleBrowser.screenshot(page, name);
         List<String> problems = new ArrayList<>();
@@ -54,7 +57,8 @@ final class PageChecks {
         }
         AxeRunOptions options = new AxeRunOptions();
         options.setResultTypes(List.of("violations"));
-        // The legacy mode does not open a second page, which only pages with frames need.
+        // By default, axe opens an extra tab to merge results from frames. The console has no frames, so use the legacy
+        // mode, which needs no extra tab.
         AxeResults results =
                 new AxeBuilder(page).setLegacyMode(true).options(options).analyze();
         assertThat(results.isErrored()).as("axe failed on %s", name).isFalse();
@@ -64,7 +68,7 @@ final class PageChecks {
         return problems;
     }
 
-    /** Resizes the window to each width, and returns a problem for each one that the page does not fit. */
+    /** Resizes the window to each width, and returns a message for each width at which the page overflows. */
     static List<String> overflows(Page page, String name, List<Integer> widths) {
         List<String> problems = new ArrayList<>();
         for (int width : widths) {

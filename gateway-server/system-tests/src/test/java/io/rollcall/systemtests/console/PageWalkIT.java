@@ -7,10 +7,10 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
-import io.rollcall.adminui.ConsoleBackend.Attention;
+import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.FakeBackend;
-import io.rollcall.adminui.Happenings;
+import io.rollcall.adminui.SampleEvents;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
 import java.time.Instant;
@@ -22,11 +22,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks every page for accessibility, overflow and script errors. The default run shows each page once, and varies
- * the theme and the width from page to page. With {@code --all}, each page is shown in every combination.
+ * Checks every page for accessibility violations, horizontal overflow and script errors. The default run shows each
+ * page once, and varies the theme and the window width from page to page. Under {@code scripts/test --all}, each page
+ * is shown in every combination of theme and width.
  */
 class PageWalkIT extends ChromiumIT {
-    /** 961 px is the narrowest window that has the sidebar. */
+    /**
+     * Additional window widths at which pages are checked for overflow. 961 px is the narrowest window that shows the
+     * sidebar.
+     */
     private static final List<Integer> OTHER_WIDTHS = ALL ? List.of(2560, 961, 768, 320) : List.of(961, 320);
 
     private static final String MISSING = "/nothing";
@@ -53,7 +57,10 @@ class PageWalkIT extends ChromiumIT {
             "/tokens",
             MISSING);
 
-    /** These routes redirect, accept only forms or return no HTML. LivePagesIT checks the page at /password. */
+    /**
+     * The routes that this test does not visit. Most of them redirect, accept only form submissions or return no HTML.
+     * /password is a regular page, but LivePagesIT checks it.
+     */
     private static final Set<String> OTHER_ROUTES = Set.of(
             "/accounts/{user}/access",
             "/accounts/{user}/password",
@@ -78,8 +85,8 @@ class PageWalkIT extends ChromiumIT {
 
     @Test
     void everyPage_isAccessible_andFitsTheWindow() throws Exception {
-        foundUsualNamespaces();
-        foundVisionTrain();
+        addTypicalNamespaces();
+        addVisionTrain();
         PAGES.forEach(path -> visit("", path));
         page.context().clearCookies();
         visit("", "/signin");
@@ -96,18 +103,22 @@ class PageWalkIT extends ChromiumIT {
     @Tag("long")
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
         visit("empty-", "/", "/namespaces");
-        fixture.backend.found("alpha", 1, nodes(1, 1, 0));
+        fixture.backend.putNamespace("alpha", 1, nodes(1, 1, 0));
         visit("one-node-", "/", "/namespaces");
 
-        foundUsualNamespaces();
-        foundVisionTrain();
-        fixture.backend.found("nobody", 0, List.of());
-        fixture.backend.found(
+        addTypicalNamespaces();
+        addVisionTrain();
+        fixture.backend.putNamespace("nobody", 0, List.of());
+        fixture.backend.putNamespace(
                 "troubled",
                 68,
                 SampleNodes.mixed(15, 3),
-                issue(Severity.PROBLEM, "The namespace has no leader", "Term 68 stays on record", "Check the logs"),
-                issue(Severity.WARNING, "Node 17 failed", "It is left out of lists", "Restart it, or remove it"));
+                issue(Severity.PROBLEM, "The namespace has no leader", "Term 68 is retained", "Check the logs"),
+                issue(
+                        Severity.WARNING,
+                        "Node 17 failed",
+                        "It is excluded from node lists",
+                        "Restart it, or remove it"));
         visit("", "/namespaces/nobody", "/namespaces/orders-raft", "/namespaces/troubled");
         visit("", "/namespaces/vision-train/nodes/17");
 
@@ -117,19 +128,23 @@ class PageWalkIT extends ChromiumIT {
 
         for (int i = 0; i < 1_000; i++) {
             String name = i % 50 == 0 ? String.format("%s-%05d", "long-name".repeat(6) + "abc", i) : "team-" + i;
-            fixture.backend.found(name, 3, nodes(1, 10, 0));
+            fixture.backend.putNamespace(name, 3, nodes(1, 10, 0));
         }
         visit("10000-nodes-", "/", "/namespaces");
-        fixture.backend.found("large", 68, SampleNodes.mixed(1, 10_000));
+        fixture.backend.putNamespace("large", 68, SampleNodes.mixed(1, 10_000));
         visit("10000-nodes-", "/namespaces/large");
         assertNoProblems();
     }
 
-    /** @param state the prefix of the screenshots' names */
-    private void visit(String state, String... paths) {
+    /**
+     * Opens each path, and records any layout or accessibility problems on the page.
+     *
+     * @param screenshotPrefix the prefix for the screenshot file names
+     */
+    private void visit(String screenshotPrefix, String... paths) {
         for (String path : paths) {
-            String name =
-                    state + (path.equals("/") ? "overview" : path.substring(1).replaceAll("\\W+", "-"));
+            String name = screenshotPrefix
+                    + (path.equals("/") ? "overview" : path.substring(1).replaceAll("\\W+", "-"));
             for (Display display : ALL ? Display.ALL : List.of(Display.rotating(visited.size()))) {
                 display.applyTo(page);
                 assertThat(page.navigate(url(path)).status()).as(path).isEqualTo(path.equals(MISSING) ? 404 : 200);
@@ -147,51 +162,59 @@ class PageWalkIT extends ChromiumIT {
                 .isEmpty();
     }
 
-    /** Nodes 11 to 17 after some elections: 14 leads, 12 agrees, 13 was refused, 15 led before. */
-    private void foundVisionTrain() throws Exception {
+    /**
+     * Adds the namespace "vision-train" with nodes 11 to 17 and a history of several elections. Node 14 is the current
+     * leader, and node 15 is a former leader. Node 12 sent a correct leader report, and node 13 sent a stale leader
+     * report that was refused.
+     */
+    private void addVisionTrain() throws Exception {
         String name = "vision-train";
-        fixture.backend.found(name, 68, SampleNodes.mixed(11, 7));
-        fixture.backend.overview().led(name, "11@64", "0@64", "15@66", "11@67", "14@68");
+        fixture.backend.putNamespace(name, 68, SampleNodes.mixed(11, 7));
+        fixture.backend.overview().setLeaderHistory(name, "11@64", "0@64", "15@66", "11@67", "14@68");
         fixture.backend.change(name, nodes -> nodes.stream()
                 .map(node -> switch (node.id()) {
-                    case 12, 14 -> FakeBackend.naming(node, 14, 68, true, "");
-                    case 13 -> FakeBackend.naming(node, 11, 67, false, "term: 67 (expected: > 68, led by node 14)");
-                    case 15 -> FakeBackend.naming(node, 15, 66, false, "");
+                    case 12, 14 -> FakeBackend.withLeaderClaim(node, 14, 68, true, "");
+                    case 13 ->
+                        FakeBackend.withLeaderClaim(
+                                node, 11, 67, false, "term: 67 (expected: > 68; the current term was won by node 14)");
+                    case 15 -> FakeBackend.withLeaderClaim(node, 15, 66, false, "");
                     default -> node;
                 })
                 .toList());
-        Happenings.fill(fixture.backend.reports(), name);
+        SampleEvents.fill(fixture.backend.reports(), name);
         Actor ana = new Actor("ana", "10.4.7.2");
         fixture.backend
                 .admission()
-                .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "stolen with a disk");
-        fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "a pilot");
+                .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "the disk was stolen");
+        fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "pilot project");
     }
 
-    private void foundUsualNamespaces() {
-        fixture.backend.found("orders-raft", 41, nodes(1, 5, 0));
-        fixture.backend.overview().led("orders-raft", "3@40", "1@41");
-        fixture.backend.found(
+    private void addTypicalNamespaces() {
+        fixture.backend.putNamespace("orders-raft", 41, nodes(1, 5, 0));
+        fixture.backend.overview().setLeaderHistory("orders-raft", "3@40", "1@41");
+        fixture.backend.putNamespace(
                 "render-farm",
                 59,
                 nodes(1, 120, 4),
                 issue(Severity.WARNING, "4 nodes failed", "they are no longer listed to other nodes", "restart them"));
-        fixture.backend.overview().led("render-farm", "11@54", "15@55", "19@56", "0@56", "10@57", "14@58", "1@59");
-        fixture.backend.found(
+        fixture.backend
+                .overview()
+                .setLeaderHistory("render-farm", "11@54", "15@55", "19@56", "0@56", "10@57", "14@58", "1@59");
+        fixture.backend.putNamespace(
                 "sandbox-ana",
                 68,
                 nodes(1, 24, 0).subList(1, 24),
                 issue(
                         Severity.PROBLEM,
-                        "no leader since term 68",
-                        "nodes that ask are told that no leader is known",
-                        "look at the members' logs"));
-        fixture.backend.overview().led("sandbox-ana", "3@66", "7@67", "1@68", "0@68");
-        fixture.backend.found("telemetry", 75, nodes(1, 52, 0));
-        fixture.backend.overview().led("telemetry", "1@75");
+                        "the cluster has had no leader since term 68",
+                        "leader requests return no leader",
+                        "check the node logs"));
+        fixture.backend.overview().setLeaderHistory("sandbox-ana", "3@66", "7@67", "1@68", "0@68");
+        fixture.backend.putNamespace("telemetry", 75, nodes(1, 52, 0));
+        fixture.backend.overview().setLeaderHistory("telemetry", "1@75");
     }
 
-    private static Attention issue(Severity severity, String what, String consequence, String remedy) {
-        return new Attention(severity, what, Instant.now().minusSeconds(190), consequence, remedy);
+    private static Issue issue(Severity severity, String summary, String consequence, String remedy) {
+        return new Issue(severity, summary, Instant.now().minusSeconds(190), consequence, remedy);
     }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocket;
 
-/** HTTP/1.1 to the console, written by hand, from a loopback address of the test's choosing. */
+/** A minimal HTTP/1.1 client for the console. The test chooses the loopback address that the client connects from. */
 final class RawHttps implements AutoCloseable {
     private static final String COOKIE = "__Host-rollcall=";
 
@@ -28,19 +28,23 @@ final class RawHttps implements AutoCloseable {
     private final SSLSocket socket;
     private final InputStream in;
 
-    /** @param headers by their names in small letters; of several with one name, the last */
-    record Answer(int status, Map<String, String> headers, String body) {
+    /**
+     * An HTTP response.
+     *
+     * @param headers the headers by lowercase name; if a name is repeated, the last value wins
+     */
+    record Response(int status, Map<String, String> headers, String body) {
         String header(String name) {
             return headers.getOrDefault(name, "");
         }
 
-        /** The session that it begins. */
+        /** Returns the session cookie that this response sets, as {@code name=value}. */
         String cookie() {
-            String set = header("set-cookie");
-            if (!set.startsWith(COOKIE)) {
-                throw new AssertionError("no session: " + this);
+            String setCookie = header("set-cookie");
+            if (!setCookie.startsWith(COOKIE)) {
+                throw new AssertionError("the response sets no session cookie: " + this);
             }
-            return set.substring(0, set.indexOf(';'));
+            return setCookie.substring(0, setCookie.indexOf(';'));
         }
     }
 
@@ -50,15 +54,19 @@ final class RawHttps implements AutoCloseable {
         this.in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** @param patience for connecting, and for each read */
-    static RawHttps connect(RunningGateway gateway, String from, Duration patience)
+    /**
+     * Connects to the console and completes the TLS handshake.
+     *
+     * @param timeout the timeout for connecting and for each read
+     */
+    static RawHttps connect(RunningGateway gateway, String sourceAddress, Duration timeout)
             throws IOException, GeneralSecurityException {
         Socket plain = new Socket();
         try {
-            plain.bind(new InetSocketAddress(from, 0));
-            plain.setSoTimeout(Math.toIntExact(patience.toMillis()));
-            int port = URI.create(gateway.console()).getPort();
-            plain.connect(new InetSocketAddress("127.0.0.1", port), Math.toIntExact(patience.toMillis()));
+            plain.bind(new InetSocketAddress(sourceAddress, 0));
+            plain.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+            int port = URI.create(gateway.consoleUrl()).getPort();
+            plain.connect(new InetSocketAddress("127.0.0.1", port), Math.toIntExact(timeout.toMillis()));
             SSLSocket tls =
                     (SSLSocket) ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"))
                             .getSocketFactory()
@@ -71,37 +79,41 @@ final class RawHttps implements AutoCloseable {
         }
     }
 
-    /** These characters, a request or not. */
+    /** Sends the text unchanged. It does not have to be a valid request. */
     RawHttps send(String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
         socket.getOutputStream().flush();
         return this;
     }
 
-    /** @param headers each with its line end */
-    Answer get(String path, String headers) throws IOException {
+    /**
+     * Sends a GET request and reads the response.
+     *
+     * @param headers additional header lines, each terminated by CRLF
+     */
+    Response get(String path, String headers) throws IOException {
         return send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers + "\r\n")
                 .read();
     }
 
-    Answer signIn(String user, String password) throws IOException {
+    Response signIn(String user, String password) throws IOException {
         String body = Map.of("user", user, "password", password, "next", "/").entrySet().stream()
                 .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
-        return send(postBegin(body.length()) + body).read();
+        return send(signInHeaders(body.length()) + body).read();
     }
 
-    /** A sign-in whose body of so many bytes is to follow. */
-    static String postBegin(int length) {
+    /** Returns the request line and headers of a sign-in request whose body has the given length in bytes. */
+    static String signInHeaders(int length) {
         return "POST /signin HTTP/1.1\r\nHost: localhost\r\nSec-Fetch-Site: same-origin\r\n"
                 + "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " + length + "\r\n\r\n";
     }
 
-    /** The next answer, whole. */
-    Answer read() throws IOException {
-        String statusLine = line();
+    /** Reads the next response, including its body. */
+    Response read() throws IOException {
+        String statusLine = readLine();
         Map<String, String> headers = new TreeMap<>();
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
             headers.put(
                     line.substring(0, colon).toLowerCase(Locale.ROOT),
@@ -110,28 +122,33 @@ final class RawHttps implements AutoCloseable {
         byte[] body = headers.containsKey("content-length")
                 ? in.readNBytes(Integer.parseInt(headers.get("content-length")))
                 : new byte[0];
-        return new Answer(
+        return new Response(
                 Integer.parseInt(statusLine.split(" ", 3)[1]), headers, new String(body, StandardCharsets.UTF_8));
     }
 
-    /** What comes, byte by byte. */
+    /** Returns the stream of decrypted bytes from the console. */
     InputStream in() {
         return in;
     }
 
-    /** The next line of whatever comes. @throws EOFException when the console has hung up */
-    String line() throws IOException {
+    /**
+     * Reads the next line.
+     *
+     * @throws EOFException if the console has closed the connection
+     */
+    String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {
-                throw new EOFException("the console hung up after: " + line.toString(StandardCharsets.ISO_8859_1));
+                throw new EOFException(
+                        "the console closed the connection after: " + line.toString(StandardCharsets.ISO_8859_1));
             }
             line.write(next);
         }
         return line.toString(StandardCharsets.ISO_8859_1).strip();
     }
 
-    /** At once: TLS would wait until the console has closed its side too. */
+    /** Closes the TCP socket directly, because closing the TLS socket would wait for the console to close its side. */
     @Override
     public void close() throws IOException {
         plain.close();

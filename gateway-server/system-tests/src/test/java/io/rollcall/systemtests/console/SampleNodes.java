@@ -8,16 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Lists of nodes for a {@link FakeBackend}. */
+/** Creates lists of sample nodes with which tests populate a {@link FakeBackend}. */
 final class SampleNodes {
     private SampleNodes() {}
 
-    /** Nodes with ids from {@code first}, which leads; the last ones have failed. */
-    static List<NodeView> nodes(int first, int number, int failed) {
-        List<NodeView> nodes = new ArrayList<>(number);
+    /**
+     * Returns {@code count} nodes with consecutive ids, starting at {@code first}. The first node is the leader.
+     * {@code failed} is the number of nodes at the end of the list that are marked as failed.
+     */
+    static List<NodeView> nodes(int first, int count, int failed) {
+        List<NodeView> nodes = new ArrayList<>(count);
         nodes.add(FakeBackend.leader(first));
-        for (int i = 1; i < number; i++) {
-            boolean hasFailed = i >= number - failed;
+        for (int i = 1; i < count; i++) {
+            boolean hasFailed = i >= count - failed;
             nodes.add(
                     hasFailed
                             ? FakeBackend.node(first + i, NodeState.FAILED, Duration.ofMinutes(5), Map.of())
@@ -26,7 +29,10 @@ final class SampleNodes {
         return nodes;
     }
 
-    /** Returns nodes of which the fourth is the leader, multiples of 16 are suspected and multiples of 17 have failed. */
+    /**
+     * Returns nodes in mixed states. A node is marked as failed if its ID is divisible by 17, and as suspected of
+     * having failed if its ID is divisible by 16. The fourth node is the leader.
+     */
     static List<NodeView> mixed(int first, int count) {
         List<NodeView> nodes = new ArrayList<>();
         for (int id = first; id < first + count; id++) {

@@ -24,15 +24,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Nodes that are registered before the gateway starts, written through the store port: thousands of them would take too
- * long over the network. A quarter of them, those whose id is a multiple of four, is in {@value #NORTH}.
+ * Writes nodes directly into the store before the gateway starts, because registering thousands of nodes over the
+ * network would take too long. Nodes whose id is a multiple of four have the metadata {@value #NORTH}.
  */
 final class StoredNodes {
     static final String NORTH = "zone=north";
 
     private StoredNodes() {}
 
-    /** Registers the nodes 1 to n of each namespace, as {@code counts} says. */
+    /**
+     * Writes nodes directly to the store. {@code counts} maps each namespace to its number of nodes. Node IDs start at
+     * 1.
+     */
     static void write(Path dataDir, Map<String, Integer> counts) throws IOException {
         Files.createDirectories(dataDir);
         try (RegistryStore store = SqliteStore.open(dataDir, new SecureRandom())) {

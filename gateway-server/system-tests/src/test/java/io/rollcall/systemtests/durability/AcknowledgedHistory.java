@@ -14,27 +14,34 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * What the clients of one namespace were told, and what must therefore be true after any crash. What was sent and not
- * answered may have happened or not: of each node those are its last acts, since it acts one at a time.
+ * Records the operations that were acknowledged to the clients of one namespace, and checks that they survive a crash.
+ * An operation that was sent but got no reply is pending: it may or may not have been applied. Each node runs one
+ * operation at a time, so a node's pending operations always come after its last acknowledged operation.
  *
  * <p>Thread-safe.
  */
 final class AcknowledgedHistory {
-    private final Map<Integer, Act> told = new HashMap<>();
-    private final Map<Integer, List<Act>> unanswered = new HashMap<>();
-    private final Map<Long, String> founders = new HashMap<>();
-    private final List<Told> acknowledged = new ArrayList<>();
+    private final Map<Integer, Operation> lastAcknowledged = new HashMap<>();
+    private final Map<Integer, List<Operation>> pending = new HashMap<>();
+    private final Map<Long, String> bootstrapNodes = new HashMap<>();
+    private final List<Acknowledgment> acknowledged = new ArrayList<>();
     private String registryId = "";
     private long revision;
     private long epoch;
     private Term term = new Term(0, 0);
-    private int acts;
+    private int operationCount;
 
-    /** What a node asked for; incarnation 0: to be removed. */
-    private record Act(long incarnation) {}
+    /**
+     * A request to register or remove a node. {@code incarnation} is the ID of the node's session for a registration,
+     * and 0 for a removal.
+     */
+    private record Operation(long incarnation) {}
 
-    /** A reply, and the change that must be found in the history. */
-    private record Told(String what, long revision, Predicate<WatchChange> change) {}
+    /**
+     * An operation that the gateway acknowledged. {@code change} is a predicate that matches the watch event for this
+     * operation.
+     */
+    private record Acknowledgment(String description, long revision, Predicate<WatchChange> change) {}
 
     private record Term(long epoch, long term) implements Comparable<Term> {
         @Override
@@ -43,118 +50,127 @@ final class AcknowledgedHistory {
         }
     }
 
-    synchronized void asks(int node, long incarnation) {
-        unanswered.computeIfAbsent(node, it -> new ArrayList<>()).add(new Act(incarnation));
+    synchronized void requested(int node, long incarnation) {
+        pending.computeIfAbsent(node, id -> new ArrayList<>()).add(new Operation(incarnation));
     }
 
-    /** The session that a node asked for last, without being answered. */
-    synchronized OptionalLong unanswered(int node) {
-        List<Act> acts = unanswered.getOrDefault(node, List.of());
-        Act last = acts.isEmpty() ? new Act(0) : acts.get(acts.size() - 1);
+    /**
+     * If the node's latest request was a registration that got no reply, returns that request's incarnation (session
+     * ID). Otherwise, returns empty.
+     */
+    synchronized OptionalLong pendingRegistration(int node) {
+        List<Operation> operations = pending.getOrDefault(node, List.of());
+        Operation last = operations.isEmpty() ? new Operation(0) : operations.get(operations.size() - 1);
         return last.incarnation() == 0 ? OptionalLong.empty() : OptionalLong.of(last.incarnation());
     }
 
-    synchronized void registered(int node, long incarnation, boolean isBootstrap, Place at) {
-        answered(node, new Act(incarnation), at);
-        note(
+    synchronized void registered(int node, long incarnation, boolean isBootstrap, Position position) {
+        complete(node, new Operation(incarnation), position);
+        expectChange(
                 "registration " + incarnation + " of node " + node,
-                at,
+                position,
                 change -> change.hasNode()
                         && change.getNode().getNodeId() == node
                         && change.getNode().getIncarnation() == incarnation);
         if (isBootstrap) {
-            String founder = node + "/" + incarnation;
-            assertThat(founders.getOrDefault(at.epoch(), founder))
-                    .as("B1, B2: who founds epoch %d", at.epoch())
-                    .isEqualTo(founder);
-            founders.put(at.epoch(), founder);
+            String bootstrapNode = node + "/" + incarnation;
+            assertThat(bootstrapNodes.getOrDefault(position.epoch(), bootstrapNode))
+                    .as("B1, B2: bootstrap node of epoch %d", position.epoch())
+                    .isEqualTo(bootstrapNode);
+            bootstrapNodes.put(position.epoch(), bootstrapNode);
         }
     }
 
-    synchronized void removed(int node, Place at) {
-        answered(node, new Act(0), at);
-        note("removal of node " + node, at, change -> change.getGone() == node);
+    synchronized void removed(int node, Position position) {
+        complete(node, new Operation(0), position);
+        expectChange("removal of node " + node, position, change -> change.getRemovedNodeId() == node);
     }
 
-    synchronized void led(int node, long newTerm, Place at) {
-        note(
+    synchronized void leaderReported(int node, long newTerm, Position position) {
+        expectChange(
                 "leader " + node + " of term " + newTerm,
-                at,
+                position,
                 change -> change.hasLeader() && change.getLeader().getTerm() == newTerm);
-        Term reported = new Term(at.epoch(), newTerm);
+        Term reported = new Term(position.epoch(), newTerm);
         term = reported.compareTo(term) > 0 ? reported : term;
     }
 
-    synchronized void reset(Place at) {
-        note(
-                "epoch " + at.epoch(),
-                at,
-                change -> change.hasBootstrap() && change.getBootstrap().getEpoch() == at.epoch());
+    synchronized void reset(Position position) {
+        expectChange(
+                "epoch " + position.epoch(),
+                position,
+                change -> change.hasBootstrap() && change.getBootstrap().getEpoch() == position.epoch());
     }
 
-    /** Where in a registry's history a reply is from. */
-    record Place(String registryId, long revision, long epoch) {}
+    /** A point in a namespace's history. It consists of the registry ID, revision and epoch from one gateway reply. */
+    record Position(String registryId, long revision, long epoch) {}
 
-    private void answered(int node, Act act, Place at) {
-        told.put(node, act);
-        unanswered.remove(node);
-        acts++;
-        place(at);
+    private void complete(int node, Operation operation, Position position) {
+        lastAcknowledged.put(node, operation);
+        pending.remove(node);
+        operationCount++;
+        advanceTo(position);
     }
 
-    private void note(String what, Place at, Predicate<WatchChange> change) {
-        acknowledged.add(new Told(what, at.revision(), change));
-        place(at);
+    private void expectChange(String description, Position position, Predicate<WatchChange> change) {
+        acknowledged.add(new Acknowledgment(description, position.revision(), change));
+        advanceTo(position);
     }
 
-    private void place(Place at) {
+    private void advanceTo(Position position) {
         if (registryId.isEmpty()) {
-            registryId = at.registryId();
+            registryId = position.registryId();
         }
-        assertThat(at.registryId()).as("the registry is the same one").isEqualTo(registryId);
-        revision = Math.max(revision, at.revision());
-        epoch = Math.max(epoch, at.epoch());
+        assertThat(position.registryId()).as("the registry id is unchanged").isEqualTo(registryId);
+        revision = Math.max(revision, position.revision());
+        epoch = Math.max(epoch, position.epoch());
     }
 
-    synchronized int acts() {
-        return acts;
+    synchronized int operationCount() {
+        return operationCount;
     }
 
-    /** D1 and L1, by what a restarted gateway shows. */
+    /**
+     * Asserts that the state returned by a restarted gateway includes every acknowledged operation (D1), and that the
+     * leader's election term has not decreased (L1).
+     */
     synchronized void check(GetNodesResponse nodes, GetLeaderResponse leader) {
         if (!registryId.isEmpty()) {
             assertThat(nodes.getRegistryId()).isEqualTo(registryId);
         }
-        assertThat(nodes.getRevision()).as("D1: revision").isGreaterThanOrEqualTo(revision);
-        assertThat(nodes.getEpoch()).as("D1: epoch").isGreaterThanOrEqualTo(epoch);
+        assertThat(nodes.getRevision()).as("D1: revision after the restart").isGreaterThanOrEqualTo(revision);
+        assertThat(nodes.getEpoch()).as("D1: epoch after the restart").isGreaterThanOrEqualTo(epoch);
         assertThat(new Term(leader.getEpoch(), leader.getTerm()))
-                .as("L1: term")
+                .as("L1: term after the restart")
                 .satisfiesAnyOf(
-                        shown -> assertThat(shown).isGreaterThanOrEqualTo(term),
-                        shown -> assertThat(shown.epoch()).isGreaterThan(term.epoch()));
-        Map<Integer, Long> shown = new HashMap<>();
+                        actual -> assertThat(actual).isGreaterThanOrEqualTo(term),
+                        actual -> assertThat(actual.epoch()).isGreaterThan(term.epoch()));
+        Map<Integer, Long> actual = new HashMap<>();
         for (NodeInfo node : nodes.getNodesList()) {
-            assertThat(node.getStatus()).as("T4: no restart costs a lease").isEqualTo("active");
-            shown.put(node.getNodeId(), node.getIncarnation());
+            assertThat(node.getStatus())
+                    .as("T4: downtime does not count against a lease")
+                    .isEqualTo("active");
+            actual.put(node.getNodeId(), node.getIncarnation());
         }
-        for (Map.Entry<Integer, Act> entry : told.entrySet()) {
-            List<Act> possible = new ArrayList<>(unanswered.getOrDefault(entry.getKey(), List.of()));
+        for (Map.Entry<Integer, Operation> entry : lastAcknowledged.entrySet()) {
+            List<Operation> possible = new ArrayList<>(pending.getOrDefault(entry.getKey(), List.of()));
             possible.add(entry.getValue());
-            assertThat(new Act(shown.getOrDefault(entry.getKey(), 0L)))
+            assertThat(new Operation(actual.getOrDefault(entry.getKey(), 0L)))
                     .as("D1: session of node %d", entry.getKey())
                     .isIn(possible);
         }
     }
 
     /**
-     * D1, by the whole history: everything acknowledged is in it, where the reply said. Forgets what it has found.
+     * Asserts that every acknowledged operation appears in the change history, no later than the revision in the
+     * operation's reply (D1). Then discards these operations, so that they are not checked again.
      *
-     * @param history each change at its revision - 1
+     * @param history all changes in order, with revision n at index n - 1
      */
     synchronized void check(List<WatchChange> history) {
-        for (Told reply : acknowledged) {
+        for (Acknowledgment reply : acknowledged) {
             assertThat(history.subList(0, (int) reply.revision()))
-                    .as("D1: %s, told at revision %d", reply.what(), reply.revision())
+                    .as("D1: %s, acknowledged at revision %d", reply.description(), reply.revision())
                     .anyMatch(reply.change());
         }
         acknowledged.clear();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.server.registry.AuditEnd.Lines;
 import io.rollcall.server.store.SqliteStore;
@@ -34,27 +34,30 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * D1 for the record: the chain goes on over SIGKILL at any instant, that of sorting its closed files included, and over a
- * crash of the machine, which takes what was not forced to the disk; it knows of each change that was acknowledged.
+ * Tests that after a crash, the audit log still has an intact hash chain and contains every acknowledged change (D1).
+ * The gateway is killed at random times, including while it is archiving closed log files. The test also simulates
+ * machine crashes, which lose data that was not yet synced to disk.
  */
 @Timeout(600)
 class AuditCrashIT {
     private static final int CRASHES = Boolean.getBoolean("rollcall.all") ? 4 : 2;
-    private static final String TORN = "{\"seq\":99999,\"time\":\"2026-01-31T12:00";
+    private static final String TORN_LINE = "{\"seq\":99999,\"time\":\"2026-01-31T12:00";
 
     @TempDir
     private Path dir;
 
-    /** The incarnations that were acknowledged, with the revision of each. */
+    /**
+     * The registrations that the gateway acknowledged, as a map from incarnation (session ID) to committed revision.
+     */
     private final Map<Long, Long> acknowledged = new ConcurrentSkipListMap<>();
 
     private long incarnation;
-    /** How many lines the crashes of the machine took. */
-    private int cutLines;
+    /** The number of audit log lines lost in simulated machine crashes. */
+    private int lostLines;
 
-    /** Registers anew, again and again, until the gateway is gone. */
-    private void registerOn(GatewayProcess gateway) throws Exception {
-        Member node = gateway.certs().namespace("alpha").node(1);
+    /** Registers a node repeatedly, each time with a new incarnation, until the gateway becomes unreachable. */
+    private void registerUntilCrash(GatewayProcess gateway) throws Exception {
+        DevCredentials node = gateway.certs().namespace("alpha").node(1);
         try (MemberChannel channel = new MemberChannel(gateway, node.credential(), node.token())) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
             while (true) {
@@ -69,9 +72,9 @@ class AuditCrashIT {
                                         .build())
                                 .getRevision());
             }
-        } catch (StatusRuntimeException gone) {
-            assertThat(gone.getStatus().getCode())
-                    .as("%s", gone.getStatus())
+        } catch (StatusRuntimeException e) {
+            assertThat(e.getStatus().getCode())
+                    .as("%s", e.getStatus())
                     .isIn(Status.Code.UNAVAILABLE, Status.Code.CANCELLED, Status.Code.UNKNOWN);
         }
     }
@@ -81,67 +84,70 @@ class AuditCrashIT {
         try (GatewayProcess gateway = GatewayProcess.start(dir, crashOptions())) {
             CompletableFuture<Void> node = CompletableFuture.runAsync(() -> {
                 try {
-                    registerOn(gateway);
+                    registerUntilCrash(gateway);
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
             });
-            int due = before + 50 + random.nextInt(100);
-            await().pollInterval(Duration.ofMillis(1)).until(() -> acknowledged.size() > due || node.isDone());
+            int crashAfter = before + 50 + random.nextInt(100);
+            await().pollInterval(Duration.ofMillis(1)).until(() -> acknowledged.size() > crashAfter || node.isDone());
             gateway.process().kill();
             gateway.process().exitCode();
             node.join();
         }
     }
 
-    /** Does what a crash of the machine may do to the log: its file ends anywhere behind what was forced to the disk. */
-    private int loseWhatIsNotForced(Random random) throws Exception {
-        List<Lines> unforced = SqliteStore.auditEnd(dir.resolve("data")).unforced();
+    /**
+     * Simulates a machine crash by truncating the audit log at a random position in the part that has not yet been
+     * synced to disk. Returns the number of lines lost.
+     */
+    private int dropUnsyncedTail(Random random) throws Exception {
+        List<Lines> unsynced = SqliteStore.auditEnd(dir.resolve("data")).unforced();
         List<Path> files = new AuditLines(dir.resolve("data")).files();
         Path last = files.get(files.size() - 1);
-        if (unforced.isEmpty()
+        if (unsynced.isEmpty()
                 || !last.endsWith(String.format(
-                        Locale.ROOT, "audit-%06d.jsonl", unforced.get(0).file()))) {
+                        Locale.ROOT, "audit-%06d.jsonl", unsynced.get(0).file()))) {
             return 0;
         }
-        byte[] whole = Files.readAllBytes(last);
-        int from = (int) unforced.get(0).position();
-        int end = from + random.nextInt(whole.length - from);
-        Files.write(last, Arrays.copyOf(whole, end));
-        return (int) IntStream.range(end, whole.length)
-                .filter(at -> whole[at] == '\n')
+        byte[] content = Files.readAllBytes(last);
+        int from = (int) unsynced.get(0).position();
+        int end = from + random.nextInt(content.length - from);
+        Files.write(last, Arrays.copyOf(content, end));
+        return (int) IntStream.range(end, content.length)
+                .filter(index -> content[index] == '\n')
                 .count();
     }
 
     private static String[] crashOptions() {
         return new String[] {
-            "--audit-file-size", "16KiB", "--quota-changes", "1000000", "--quota-member-changes", "1000000"
+            "--audit-file-size", "16KiB", "--quota-write-rate", "1000000", "--quota-node-write-rate", "1000000"
         };
     }
 
     @Test
-    void d1_theChainGoesOn_overSigkillAndRestart_andNoAcknowledgedChangeIsMissing() throws Exception {
+    void d1_theChainSurvivesSigkillAndRestart_andNoAcknowledgedChangeIsMissing() throws Exception {
         long seed = Long.getLong("rollcall.seed", System.nanoTime());
         Random random = new Random(seed);
         System.out.println("seed " + seed);
         AuditLines audit = new AuditLines(dir.resolve("data"));
         int crashes = 0;
-        // A crash just after the file was forced loses nothing, so it may take more crashes.
-        while (crashes < CRASHES - 1 || (cutLines == 0 && crashes < 10)) {
+        // Repeat until at least one crash has lost audit lines. A crash just after an fsync loses no lines.
+        while (crashes < CRASHES - 1 || (lostLines == 0 && crashes < 10)) {
             crashUnderLoad(random);
             crashes++;
-            cutLines += loseWhatIsNotForced(random);
+            lostLines += dropUnsyncedTail(random);
         }
         crashUnderLoad(random);
         crashes++;
         assertThat(acknowledged).hasSizeGreaterThan(crashes);
-        assertThat(cutLines).as("some crash of the machine took lines").isPositive();
-        tear(audit);
+        assertThat(lostLines).as("lines lost in simulated machine crashes").isPositive();
+        appendTornLine(audit);
         try (InProcessGateway gateway = InProcessGateway.start(dir, crashOptions())) {
             assertThat(gateway.log())
-                    .as("the gateway's own log tells of it")
-                    .anyMatch(line -> line.endsWith(TORN.length() + " bytes of an unfinished line dropped"));
-            await("all closed files are sorted").until(() -> audit.files().size() == 1);
+                    .as("the gateway reports that it dropped the incomplete line")
+                    .anyMatch(line -> line.endsWith("dropped " + TORN_LINE.length() + " bytes of an incomplete line"));
+            await("all closed files to be archived").until(() -> audit.files().size() == 1);
             gateway.shutDown();
         }
 
@@ -152,18 +158,21 @@ class AuditCrashIT {
         List<JsonNode> recovered = audit.of("recovered");
         assertThat(recovered).isNotEmpty();
         assertThat(recovered.get(recovered.size() - 1).get("dropped_bytes").asInt())
-                .isEqualTo(TORN.length());
+                .isEqualTo(TORN_LINE.length());
 
-        assertThat(audit.kept("alpha")).as("files were sorted meanwhile").isNotEmpty();
+        assertThat(audit.archiveFiles("alpha"))
+                .as("files were archived during the test")
+                .isNotEmpty();
         List<JsonNode> all = audit.all();
         assertThat(all).as("no line is missing").hasSize((int)
                 all.get(all.size() - 1).get("seq").asLong());
 
-        List<Long> onRecord = audit.of("change").stream()
-                .map(line -> line.path("asked").path("incarnation").asLong())
+        List<Long> logged = audit.of("change").stream()
+                .map(line -> line.path("request").path("incarnation").asLong())
                 .toList();
-        assertThat(onRecord).containsAll(acknowledged.keySet());
-        // What stands on record beyond the store's revision at the next start was not committed: it was on its way.
+        assertThat(logged).containsAll(acknowledged.keySet());
+        // Verify that at its last startup, the gateway loaded a revision that includes every acknowledged change. The
+        // audit log may also mention later revisions, for changes that a crash interrupted before they were committed.
         long last =
                 acknowledged.values().stream().mapToLong(Long::longValue).max().orElseThrow();
         List<JsonNode> opened = audit.of(
@@ -171,12 +180,15 @@ class AuditCrashIT {
         assertThat(opened.get(opened.size() - 1).get("revision").asLong()).isGreaterThanOrEqualTo(last);
     }
 
-    /** A crash of the whole machine may leave part of a line, which SIGKILL hardly ever does. */
-    private void tear(AuditLines audit) throws Exception {
+    /**
+     * Appends an incomplete line to the audit log. A machine crash can leave such a line behind, but SIGKILL rarely
+     * does.
+     */
+    private void appendTornLine(AuditLines audit) throws Exception {
         List<Path> files = audit.files();
         Path last = files.get(files.size() - 1);
-        String whole = Files.readString(last);
-        Files.writeString(last, whole.substring(0, whole.lastIndexOf('\n') + 1));
-        Files.writeString(last, TORN, StandardOpenOption.APPEND);
+        String content = Files.readString(last);
+        Files.writeString(last, content.substring(0, content.lastIndexOf('\n') + 1));
+        Files.writeString(last, TORN_LINE, StandardOpenOption.APPEND);
     }
 }

@@ -1,9 +1,9 @@
 package io.rollcall.systemtests.durability;
 
-import static io.rollcall.systemtests.harness.NodeCalls.beat;
-import static io.rollcall.systemtests.harness.NodeCalls.lead;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static io.rollcall.systemtests.harness.NodeCalls.reportLeader;
 import static io.rollcall.systemtests.harness.NodeCalls.stub;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,9 +13,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.audit.AuditVerification;
-import io.rollcall.server.testing.TestGate;
-import io.rollcall.server.watch.Follower;
+import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The disk of the audit log alone fills up, under the real gateway: nothing changes that cannot be put on record. */
+/**
+ * Tests a real gateway whose audit log is on a full disk, while the gateway's store is still writable. The gateway must
+ * refuse any change that it cannot write to the audit log.
+ */
 @Timeout(300)
 class AuditFullDiskIT {
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(60);
@@ -41,53 +44,54 @@ class AuditFullDiskIT {
     @TempDir
     private Path dir;
 
-    private static void assertCannotBePutOnRecord(Runnable change) {
+    private static void assertAuditUnavailable(Runnable change) {
         assertThatThrownBy(change::run).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
             assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            assertThat(TestGate.reason(refused)).isEqualTo("AUDIT_UNAVAILABLE");
+            assertThat(TestNodePort.reason(refused)).isEqualTo("AUDIT_UNAVAILABLE");
             assertThat(refused.getStatus().getDescription())
-                    .isEqualTo("the change could not be put on record; try again");
+                    .isEqualTo("the change could not be written to the audit log; try again");
         });
     }
 
     @Test
-    void d2_t4_withoutRoomForTheRecord_nothingChanges_heartbeatsAndReadsGoOn_andItPassesByItself() throws Exception {
-        Replay seen = new Replay();
+    void d2_t4_aFullAuditDisk_refusesChanges_keepsHeartbeatsAndReads_andRecoversAutomatically() throws Exception {
+        Replay replay = new Replay();
         try (SmallDisk disk = new SmallDisk(dir.resolve("data/audit"), "2m");
                 InProcessGateway gateway = GatewayBuilder.in(dir)
                         .options(GatewayBuilder.NO_RATE_LIMITS)
                         .options("--node-timeout=" + NODE_TIMEOUT.toSeconds() + "s")
                         .start();
-                MemberChannel one = node(gateway, 1);
-                MemberChannel two = node(gateway, 2);
-                MemberChannel four = node(gateway, 4)) {
+                MemberChannel node1 = node(gateway, 1);
+                MemberChannel node2 = node(gateway, 2);
+                MemberChannel node4 = node(gateway, 4)) {
             gateway.clock().freeze();
             AuditLines audit = new AuditLines(gateway.dataDir());
             ConsoleHttp admin = new ConsoleHttp(gateway);
             assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);
             String password = gateway.consolePassword();
-            register(one, 1, 11);
-            register(two, 2, 22);
-            Follower watcher = new Follower(one.channel(), seen, Integer.MAX_VALUE);
+            register(node1, 1, 11);
+            register(node2, 2, 22);
+            TestWatchClient watcher = new TestWatchClient(node1.channel(), replay, Integer.MAX_VALUE);
 
             disk.fill();
-            // The last page of the file may have room for a change or two.
-            await().untilAsserted(() -> assertCannotBePutOnRecord(() -> register(four, 4, System.nanoTime())));
-            GetNodesResponse before = stub(one).getNodes(GetNodesRequest.getDefaultInstance());
+            // Register repeatedly until a call is refused. Although the disk is full, the first few calls may succeed,
+            // because their audit lines may fit in the file's last allocated block.
+            await().untilAsserted(() -> assertAuditUnavailable(() -> register(node4, 4, System.nanoTime())));
+            GetNodesResponse before = stub(node1).getNodes(GetNodesRequest.getDefaultInstance());
             int changes = audit.of("change").size();
 
             for (int round = 1; round <= 4; round++) {
                 gateway.elapse(NODE_TIMEOUT.dividedBy(2));
                 long incarnation = 1_000_000 + round;
-                assertCannotBePutOnRecord(() -> register(four, 4, incarnation));
-                assertCannotBePutOnRecord(() -> lead(one, 1, 11, incarnation));
-                assertCannotBePutOnRecord(() -> stub(two)
+                assertAuditUnavailable(() -> register(node4, 4, incarnation));
+                assertAuditUnavailable(() -> reportLeader(node1, 1, 11, incarnation));
+                assertAuditUnavailable(() -> stub(node2)
                         .removeNode(RemoveNodeRequest.newBuilder()
                                 .setNodeId(2)
                                 .setIncarnation(22)
                                 .build()));
-                assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-                GetNodesResponse now = stub(one).getNodes(GetNodesRequest.getDefaultInstance());
+                assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
+                GetNodesResponse now = stub(node1).getNodes(GetNodesRequest.getDefaultInstance());
                 assertThat(now.getRevision()).isEqualTo(before.getRevision());
                 assertThat(now.getNodesList())
                         .extracting(NodeInfo::getNodeId)
@@ -96,26 +100,32 @@ class AuditFullDiskIT {
                                 .toList())
                         .contains(1, 2);
             }
-            assertThat(admin.changePassword(password, "a password that is not to be"))
+            assertThat(admin.changePassword(password, "a password that is never stored"))
                     .isEqualTo(503);
             assertThat(new ConsoleHttp(gateway).signIn("admin", password)).isEqualTo(303);
-            assertThat(audit.of("change")).as("what was refused is in no file").hasSize(changes);
-            assertThat(seen.revision()).as("D2: no watcher heard of it").isEqualTo(before.getRevision());
+            assertThat(audit.of("change"))
+                    .as("refused changes are not logged as changes")
+                    .hasSize(changes);
+            assertThat(replay.revision())
+                    .as("D2: watchers receive no refused change")
+                    .isEqualTo(before.getRevision());
 
             disk.free();
             await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
-                register(four, 4, 44);
+                register(node4, 4, 44);
                 return true;
             });
             gateway.elapse(Duration.ofSeconds(1));
-            assertThat(beat(two, 2, 22).getStatus())
-                    .as("T4: the outage counts against nobody")
+            assertThat(heartbeat(node2, 2, 22).getStatus())
+                    .as("T4: the outage does not count against a lease")
                     .isEqualTo("acknowledged");
-            assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-            lead(one, 1, 11, 2_000_000);
-            await().until(() -> seen.revision()
-                    == stub(one).getNodes(GetNodesRequest.getDefaultInstance()).getRevision());
-            watcher.cut();
+            assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
+            reportLeader(node1, 1, 11, 2_000_000);
+            await().until(() -> replay.revision()
+                    == stub(node1)
+                            .getNodes(GetNodesRequest.getDefaultInstance())
+                            .getRevision());
+            watcher.cancel();
 
             List<JsonNode> resumed = audit.of("resumed");
             assertThat(resumed).singleElement().satisfies(line -> assertThat(
@@ -123,7 +133,7 @@ class AuditFullDiskIT {
                     .isNotEmpty());
             gateway.shutDown();
             assertThat(audit.of("refusal", line -> line.get("reason").asText().equals("AUDIT_UNAVAILABLE")))
-                    .as("who was refused meanwhile is told once there is room")
+                    .as("refusals during the outage are logged once space is available")
                     .isNotEmpty();
             assertThat(AuditVerification.of(gateway.dataDir()).fault()).isEmpty();
         }

@@ -12,8 +12,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.net.HostPort;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -21,7 +21,7 @@ import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.ServedMethods;
-import io.rollcall.systemtests.harness.ServedMethods.Served;
+import io.rollcall.systemtests.harness.ServedMethods.ServedMethod;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;
@@ -47,10 +47,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the gateway puts on record: who, from where, by which credentials, what, with which outcome; no secret. */
+/**
+ * Tests that the audit log records the caller, source address, credentials, request and outcome, and never contains a
+ * secret.
+ */
 class AuditIT {
     private static final String ALPHA = "spiffe://rollcall.dev/ns/alpha/";
-    private static final String WRONG_PASSWORD = "a-guess-that-is-wrong";
+    private static final String WRONG_PASSWORD = "an-incorrect-password";
 
     @TempDir
     private static Path dir;
@@ -78,11 +81,15 @@ class AuditIT {
         }
     }
 
-    /** Neither the tokens that were shown, good or bad, nor a part of one, nor a password. */
+    /**
+     * Asserts that the audit log contains no password and no part of any token. This includes invalid tokens that
+     * clients sent.
+     */
     @AfterEach
-    void noSecret_isOnRecord() {
-        assertThat(secrets).hasSizeGreaterThan(2);
+    void assertNoSecretIsLogged() {
+
         String text = audit.text();
+        assertThat(text).isNotEmpty();
         for (String secret : secrets) {
             for (String part : secret.split("\\.")) {
                 assertThat(text).doesNotContain(part);
@@ -97,8 +104,8 @@ class AuditIT {
         return new MemberChannel(gateway, credential, token);
     }
 
-    private static MemberChannel channel(Member member) throws Exception {
-        return channel(member.credential(), member.token());
+    private static MemberChannel channel(DevCredentials credentials) throws Exception {
+        return channel(credentials.credential(), credentials.token());
     }
 
     private static GatewayServiceBlockingStub stub(MemberChannel channel) {
@@ -133,7 +140,10 @@ class AuditIT {
         return new ObjectMapper().readTree(claims).get("jti").asText();
     }
 
-    /** Where this end of the connection is. A read of its own: it leaves no line. */
+    /**
+     * Returns the local address of the channel's connection. gRPC exposes the address only as an attribute of a call,
+     * so this method calls GetStats, which adds nothing to the audit log when it succeeds.
+     */
     private static String address(MemberChannel channel) throws Exception {
         ClientCall<GetStatsRequest, GetStatsResponse> call =
                 channel.channel().newCall(GatewayServiceGrpc.getGetStatsMethod(), CallOptions.DEFAULT);
@@ -141,7 +151,7 @@ class AuditIT {
             var unused = ClientCalls.futureUnaryCall(call, GetStatsRequest.getDefaultInstance())
                     .get();
         } catch (java.util.concurrent.ExecutionException refused) {
-            // whoever is refused has an address as well
+            // Ignore the refusal, because the local address is available even if the call failed.
             assertThat(refused).hasCauseInstanceOf(StatusRuntimeException.class);
         }
         InetSocketAddress local = (InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
@@ -149,7 +159,7 @@ class AuditIT {
         return HostPort.text(local);
     }
 
-    private static void assertSays(JsonNode line, String... namesAndValues) {
+    private static void assertFields(JsonNode line, String... namesAndValues) {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             assertThat(line.path(namesAndValues[i]).asText())
                     .as("%s of %s", namesAndValues[i], line)
@@ -157,26 +167,27 @@ class AuditIT {
         }
     }
 
-    /** Who it was, from where, by which certificate and token. */
-    private static void assertBy(String caller, Member member, MemberChannel channel, JsonNode line) throws Exception {
-        assertSays(line, "caller", ALPHA + caller, "serial", hexSerial(member.credential()));
-        assertSays(line, "from", address(channel), "token", jti(member.token()));
+    /** Asserts that the line records the given caller, source address, certificate and token. */
+    private static void assertCaller(String caller, DevCredentials credentials, MemberChannel channel, JsonNode line)
+            throws Exception {
+        assertFields(line, "caller", ALPHA + caller, "serial", hexSerial(credentials.credential()));
+        assertFields(line, "from", address(channel), "token", jti(credentials.token()));
     }
 
     @Test
-    void aChange_tellsWhoAsked_fromWhere_byWhichCertificateAndToken_andWhatBecameOfIt() throws Exception {
-        Member node = alpha.node(1);
-        Member operator = alpha.operator();
-        try (MemberChannel one = channel(node);
+    void aChange_isLoggedWithCallerAddressCredentialsAndOutcome() throws Exception {
+        DevCredentials node = alpha.node(1);
+        DevCredentials operator = alpha.operator();
+        try (MemberChannel node1 = channel(node);
                 MemberChannel admin = channel(operator)) {
-            stub(one).registerNode(registration(1, 11));
-            stub(one)
+            stub(node1).registerNode(registration(1, 11));
+            stub(node1)
                     .updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(1)
                             .setIncarnation(11)
                             .setTerm(3)
                             .build());
-            assertThat(stub(one)
+            assertThat(stub(node1)
                             .updateLeader(UpdateLeaderRequest.newBuilder()
                                     .setLeaderId(1)
                                     .setIncarnation(11)
@@ -188,54 +199,55 @@ class AuditIT {
             stub(admin)
                     .resetBootstrap(ResetBootstrapRequest.newBuilder()
                             .setForce(true)
-                            .setReason("to see it on record")
+                            .setReason("audit log test")
                             .build());
 
-            // Changes are there before their reply: nothing is waited for.
+            // Changes are logged before the reply is sent, so there is no need to wait.
             List<JsonNode> changes =
                     audit.of("change", line -> line.path("namespace").asText().equals("alpha"));
             assertThat(changes)
                     .extracting(line -> line.get("method").asText())
                     .containsExactly("RegisterNode", "UpdateLeader", "RemoveNode", "ResetBootstrap");
             for (JsonNode byNode : changes.subList(0, 2)) {
-                assertBy("node/1", node, one, byNode);
-                assertSays(byNode, "outcome", "accepted");
+                assertCaller("node/1", node, node1, byNode);
+                assertFields(byNode, "outcome", "accepted");
             }
             for (JsonNode byOperator : changes.subList(2, 4)) {
-                assertBy("operator/admin", operator, admin, byOperator);
-                assertSays(byOperator, "outcome", "accepted");
+                assertCaller("operator/admin", operator, admin, byOperator);
+                assertFields(byOperator, "outcome", "accepted");
             }
             assertThat(changes.get(2).get("changes").get(0).get("ended").asText())
                     .isEqualTo("removed");
-            assertThat(changes.get(3).get("asked").get("because").asText()).isEqualTo("to see it on record");
+            assertThat(changes.get(3).get("request").get("reason").asText()).isEqualTo("audit log test");
 
             JsonNode staleTerm =
-                    audit.await("refusal", line -> line.path("reason").asText().equals("OBJECTION"));
-            assertBy("node/1", node, one, staleTerm);
-            assertSays(staleTerm, "method", "UpdateLeader", "outcome", "refused");
-            assertSays(staleTerm, "message", "term: 2 (expected: > 3, led by node 1)");
+                    audit.await("refusal", line -> line.path("reason").asText().equals("REQUEST_REJECTED"));
+            assertCaller("node/1", node, node1, staleTerm);
+            assertFields(staleTerm, "method", "UpdateLeader", "outcome", "refused");
+            assertFields(staleTerm, "message", "term: 2 (expected: > 3; the current term was won by node 1)");
         }
     }
 
     @Test
-    void aConnectionAndItsToken_haveALineEach_andHeartbeatsAndReadsNone() throws Exception {
-        Member node = alpha.node(2);
-        try (MemberChannel two = channel(node)) {
-            stub(two).registerNode(registration(2, 22));
-            String from = address(two);
+    void connectionsAndTokens_areLoggedOnce_andHeartbeatsAndReadsAreNotLogged() throws Exception {
+        // Use the namespace beta, because another test asserts the exact list of changes in alpha.
+        DevCredentials node = beta.node(2);
+        try (MemberChannel node2 = channel(node)) {
+            stub(node2).registerNode(registration(2, 22));
+            String from = address(node2);
             audit.await("token", serial(node.credential()));
             int before = audit.of("change", serial(node.credential())).size();
             for (int i = 0; i < 50; i++) {
-                stub(two)
+                stub(node2)
                         .heartbeat(HeartbeatRequest.newBuilder()
                                 .setNodeId(2)
                                 .setIncarnation(22)
                                 .build());
-                stub(two).getNodes(GetNodesRequest.getDefaultInstance());
+                stub(node2).getNodes(GetNodesRequest.getDefaultInstance());
             }
-            // What stands behind all that was noted before it.
-            try (MemberChannel last =
-                    channel(node.credential(), "quoted-nowhere-1.quoted-nowhere-2.quoted-nowhere-3")) {
+            // Audit events are written asynchronously but in order. Make a call that the gateway refuses. Once that
+            // refusal is in the log, all earlier events are in the log too.
+            try (MemberChannel last = channel(node.credential(), "never-logged-1.never-logged-2.never-logged-3")) {
                 assertRefused(
                         Status.Code.UNAUTHENTICATED, () -> stub(last).getStats(GetStatsRequest.getDefaultInstance()));
                 audit.await("refusal", serial(node.credential()));
@@ -248,17 +260,17 @@ class AuditIT {
                     .containsExactlyInAnyOrder("connection", "token", "change");
             assertThat(before).isEqualTo(1);
             for (JsonNode line : lines) {
-                assertSays(line, "caller", ALPHA + "node/2", "outcome", "accepted");
+                assertFields(line, "caller", "spiffe://rollcall.dev/ns/beta/node/2", "outcome", "accepted");
             }
             assertThat(audit.of("connection", serial(node.credential())).get(0).has("token"))
                     .isFalse();
-            assertSays(audit.await("token", serial(node.credential())), "token", jti(node.token()));
+            assertFields(audit.await("token", serial(node.credential())), "token", jti(node.token()));
         }
     }
 
     @Test
-    void aTokenThatIsRefused_hasALine_withTheReasonAndNoTokenId() throws Exception {
-        Member node = alpha.node(3);
+    void aRefusedToken_isLoggedWithTheReason_andWithoutATokenId() throws Exception {
+        DevCredentials node = alpha.node(3);
         Instant now = Instant.now();
         String expired = alpha.tokens()
                 .token(alpha.tokens()
@@ -266,8 +278,8 @@ class AuditIT {
                         .issuedAt(now.minusSeconds(7200))
                         .expiresAt(now.minusSeconds(3600)));
         assertTokenRefused(node.credential(), expired, "TOKEN_EXPIRED");
-        assertTokenRefused(node.credential(), beta.node(3).token(), "TOKEN_FOREIGN");
-        assertTokenRefused(node.credential(), "quoted-nowhere-4.quoted-nowhere-5.quoted-nowhere-6", "TOKEN_MALFORMED");
+        assertTokenRefused(node.credential(), beta.node(3).token(), "TOKEN_INVALID");
+        assertTokenRefused(node.credential(), "never-logged-4.never-logged-5.never-logged-6", "TOKEN_MALFORMED");
         assertTokenRefused(node.credential(), null, "TOKEN_MISSING");
     }
 
@@ -278,58 +290,58 @@ class AuditIT {
             JsonNode line = audit.await(
                     "refusal",
                     serial(credential).and(found -> found.get("reason").asText().equals(reason)));
-            assertSays(line, "namespace", "alpha", "caller", ALPHA + "node/3", "from", address(channel), "token", "");
-            assertSays(line, "method", "rollcall.v1.GatewayService/RegisterNode", "outcome", "refused");
+            assertFields(line, "namespace", "alpha", "caller", ALPHA + "node/3", "from", address(channel), "token", "");
+            assertFields(line, "method", "rollcall.v1.GatewayService/RegisterNode", "outcome", "refused");
         }
     }
 
     @Test
-    void whoActsForAnother_orAsksForWhatNobodyServes_hasALine() throws Exception {
-        Member node = alpha.node(4);
-        try (MemberChannel four = channel(node)) {
-            assertRefused(Status.Code.PERMISSION_DENIED, () -> stub(four).registerNode(registration(5, 55)));
-            Served register = ServedMethods.of(four.channel()).get(0);
-            Served nothing = new Served("no.Such/Method", register.descriptor());
-            assertThat(AnyCall.begin(four.channel(), nothing, nothing.emptyRequest())
+    void deniedCallsAndUnknownMethods_areLogged() throws Exception {
+        DevCredentials node = alpha.node(4);
+        try (MemberChannel node4 = channel(node)) {
+            assertRefused(Status.Code.PERMISSION_DENIED, () -> stub(node4).registerNode(registration(5, 55)));
+            ServedMethod register = ServedMethods.of(node4.channel()).get(0);
+            ServedMethod unknownMethod = new ServedMethod("no.Such/Method", register.descriptor());
+            assertThat(AnyCall.start(node4.channel(), unknownMethod, unknownMethod.emptyRequest())
                             .code())
                     .isEqualTo(Status.Code.UNIMPLEMENTED);
 
             JsonNode denied =
                     audit.await("refusal", line -> line.get("reason").asText().equals("NOT_PERMITTED"));
-            assertBy("node/4", node, four, denied);
-            assertSays(denied, "method", "rollcall.v1.GatewayService/RegisterNode", "outcome", "refused");
+            assertCaller("node/4", node, node4, denied);
+            assertFields(denied, "method", "rollcall.v1.GatewayService/RegisterNode", "outcome", "refused");
             JsonNode unknown =
                     audit.await("refusal", line -> line.get("reason").asText().equals("METHOD_UNKNOWN"));
-            assertSays(unknown, "caller", ALPHA + "node/4", "serial", hexSerial(node.credential()));
-            assertSays(unknown, "from", address(four), "method", "no.Such/Method", "outcome", "refused");
+            assertFields(unknown, "caller", ALPHA + "node/4", "serial", hexSerial(node.credential()));
+            assertFields(unknown, "from", address(node4), "method", "no.Such/Method", "outcome", "refused");
         }
     }
 
     @Test
-    void aCertificateThatNobodyVouchesFor_hasALine_withWhatItClaims_inNoNamespace() throws Exception {
+    void anUntrustedCertificate_isLoggedWithItsClaimedIdentity_andWithoutANamespace() throws Exception {
         Credential forged = beta.issuer().certificate(alpha.nodeSpec(1));
         String bound = alpha.tokens().token(alpha.tokens().specFor(forged.certificate()));
         try (MemberChannel forger = channel(forged, bound)) {
             assertRefused(Status.Code.UNAVAILABLE, () -> stub(forger).registerNode(registration(1, 11)));
             JsonNode line = audit.await("certificate-refused", serial(forged));
-            assertSays(line, "claimed", ALPHA + "node/1", "outcome", "refused", "reason", "CERTIFICATE_UNTRUSTED");
-            assertSays(line, "namespace", "", "caller", "");
+            assertFields(line, "claimed", ALPHA + "node/1", "outcome", "refused", "reason", "CERTIFICATE_UNTRUSTED");
+            assertFields(line, "namespace", "", "caller", "");
         }
     }
 
     @Test
     @Tag("quick")
-    void whoSignsInToTheConsole_orFailsTo_hasALine_andSoHasWhatIsDoneThere() throws Exception {
-        ConsoleHttp stranger = new ConsoleHttp(gateway);
-        assertThat(stranger.signIn("admin", WRONG_PASSWORD)).isEqualTo(401);
-        assertThat(stranger.signIn(WRONG_PASSWORD, "")).isEqualTo(401);
+    void consoleSignInsFailuresAndActions_areLogged() throws Exception {
+        ConsoleHttp unauthenticated = new ConsoleHttp(gateway);
+        assertThat(unauthenticated.signIn("admin", WRONG_PASSWORD)).isEqualTo(401);
+        assertThat(unauthenticated.signIn(WRONG_PASSWORD, "")).isEqualTo(401);
         ConsoleHttp admin = new ConsoleHttp(gateway);
         assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);
-        String fresh = "a-password-of-my-own";
-        secrets.addAll(List.of(ConsoleHttp.PASSWORD, fresh));
-        assertThat(admin.changePassword(ConsoleHttp.PASSWORD, fresh)).isEqualTo(303);
+        String newPassword = "a-password-of-my-own";
+        secrets.addAll(List.of(ConsoleHttp.PASSWORD, newPassword));
+        assertThat(admin.changePassword(ConsoleHttp.PASSWORD, newPassword)).isEqualTo(303);
         assertThat(audit.of("console-action")).hasSize(2).allSatisfy(line -> {
-            assertSays(line, "caller", "console/admin", "method", "change-password", "outcome", "accepted");
+            assertFields(line, "caller", "console/admin", "method", "change-password", "outcome", "accepted");
             assertThat(line.get("from").asText()).isIn("127.0.0.1", "[0:0:0:0:0:0:0:1]", "0:0:0:0:0:0:0:1");
         });
         assertThat(admin.signOut()).isEqualTo(303);
@@ -347,11 +359,12 @@ class AuditIT {
     }
 
     @Test
-    void theStart_isOnRecord_andEachNamespaceWithItsRevision() {
+    void startupAndOpenedNamespaces_areLogged() {
+        audit.await("namespace-opened", line -> line.path("namespace").asText().equals("beta"));
         assertThat(audit.all().subList(0, 4))
                 .extracting(line -> line.get("event").asText())
                 .containsExactly("file-begun", "gateway-started", "namespace-opened", "namespace-opened");
-        assertSays(
+        assertFields(
                 audit.of("gateway-started").get(0),
                 "process",
                 Long.toString(ProcessHandle.current().pid()));

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.server.testing.CompressedText;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -31,18 +31,22 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies what a gateway wrote, intact and tampered with. The tests of output and exit codes run {@code
- * scripts/audit-verify}; the others call its verifier. {@code RecordKeeperTest} has more ways to tamper.
+ * Tests the verification of a real gateway's audit log, both intact and after tampering. To check output and exit
+ * codes, some tests run {@code scripts/audit-verify}. The other tests call the verifier directly.
+ * {@code AuditArchiverTest} covers more kinds of tampering.
  */
 class AuditVerifyIT {
     private static final Pattern HEAD = Pattern.compile("audit log: .*head (\\d+:[0-9a-f]{64})");
 
-    /** What was written into each directory, before it is copied and tampered with. */
+    /** Holds the original audit log, and a copy for each test to tamper with. */
     @TempDir
     private static Path dir;
 
-    private static AuditLines written;
-    /** As the gateway told them in its own log, in the order of their numbers; the last is that of its end. */
+    private static AuditLines originalLog;
+    /**
+     * The hash chain heads that the gateway printed in its application log, oldest first. A head is the sequence number
+     * and hash of the audit line that was newest at the time. The last head was printed at shutdown.
+     */
     private static List<String> heads;
 
     private static long incarnation;
@@ -53,30 +57,31 @@ class AuditVerifyIT {
     @BeforeAll
     static void write() throws Exception {
         try (InProcessGateway gateway =
-                InProcessGateway.start(dir, "--audit-file-size=8KiB", "--quota-member-changes=1000")) {
+                InProcessGateway.start(dir, "--audit-file-size=8KiB", "--quota-node-write-rate=1000")) {
             register(gateway, 60);
-            written = new AuditLines(gateway.dataDir());
-            await("all closed files are sorted").until(() -> written.files().size() == 1);
+            originalLog = new AuditLines(gateway.dataDir());
+            await("all closed files to be archived")
+                    .until(() -> originalLog.files().size() == 1);
             gateway.shutDown();
-            long lines = written.all().size();
+            long lines = originalLog.all().size();
             await().until(() -> {
-                heads = told(gateway);
+                heads = loggedHeads(gateway);
                 return head().startsWith(lines + ":");
             });
         }
-        assertThat(written.kept("alpha")).hasSizeGreaterThan(3);
+        assertThat(originalLog.archiveFiles("alpha")).hasSizeGreaterThan(3);
     }
 
-    private static List<String> told(InProcessGateway gateway) {
+    private static List<String> loggedHeads(InProcessGateway gateway) {
         return gateway.log().stream()
                 .map(HEAD::matcher)
                 .filter(Matcher::find)
-                .map(told -> told.group(1))
+                .map(match -> match.group(1))
                 .toList();
     }
 
     private static void register(InProcessGateway gateway, int times) throws Exception {
-        Member node = gateway.certs().namespace("alpha").node(1);
+        DevCredentials node = gateway.certs().namespace("alpha").node(1);
         try (MemberChannel channel = new MemberChannel(gateway, node.credential(), node.token())) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
             for (int i = 1; i <= times; i++) {
@@ -94,9 +99,9 @@ class AuditVerifyIT {
     @BeforeEach
     void copy(TestInfo test) throws IOException {
         copy = dir.resolve(test.getTestMethod().orElseThrow().getName());
-        try (Stream<Path> files = Files.walk(written.directory())) {
+        try (Stream<Path> files = Files.walk(originalLog.directory())) {
             for (Path file : files.toList()) {
-                Path to = copy.resolve("audit").resolve(written.directory().relativize(file));
+                Path to = copy.resolve("audit").resolve(originalLog.directory().relativize(file));
                 if (Files.isDirectory(file)) {
                     Files.createDirectories(to);
                 } else {
@@ -111,9 +116,9 @@ class AuditVerifyIT {
         return heads.get(heads.size() - 1);
     }
 
-    /** One of the files with alpha's lines, from 1 on. */
+    /** Returns the n-th archived audit log file of the namespace alpha, counting from 1. */
     private Path file(int number) {
-        return audit.kept("alpha").get(number - 1);
+        return audit.archiveFiles("alpha").get(number - 1);
     }
 
     private String name(int number) {
@@ -121,21 +126,21 @@ class AuditVerifyIT {
     }
 
     private interface Tampering {
-        void with(List<String> lines);
+        void apply(List<String> lines);
     }
 
-    private void tamper(Path file, Tampering how) throws IOException {
+    private void tamper(Path file, Tampering tampering) throws IOException {
         List<String> lines = new ArrayList<>(CompressedText.lines(file));
-        how.with(lines);
+        tampering.apply(lines);
         CompressedText.write(file, lines);
     }
 
-    private void assertFound(String where, String what) throws IOException {
-        assertFound(where, what, AuditVerification.of(copy).fault());
+    private void assertFault(String location, String message) throws IOException {
+        assertFault(location, message, AuditVerification.of(copy).fault());
     }
 
-    private void assertFound(String where, String what, String fault) {
-        assertThat(fault).contains(audit.directory().resolve(where).toString(), what);
+    private void assertFault(String location, String message, String fault) {
+        assertThat(fault).contains(audit.directory().resolve(location).toString(), message);
     }
 
     private static Script.Result script(Object... arguments) throws IOException, InterruptedException {
@@ -143,90 +148,95 @@ class AuditVerifyIT {
     }
 
     @Test
-    void whatWasWritten_fits_overAllItsFiles_withAndWithoutAHead() throws Exception {
+    void anIntactLog_verifiesAcrossAllFiles_withAndWithoutAHead() throws Exception {
         assertThat(Script.output("audit-verify", copy))
-                .contains(audit.directory() + " fits: " + audit.all().size() + " lines, head " + head())
-                .contains("alpha is kept from line ", "gateway is kept from line 1 of ", "The end is unproven");
+                .contains("Verified " + audit.directory() + ": " + audit.all().size() + " lines, head " + head())
+                .contains(
+                        "Archive alpha starts at line ",
+                        "Archive gateway starts at line 1 (",
+                        "Audit log OK. To detect truncation too, pass --head with the latest 'audit log: head'"
+                                + " value in the gateway's log.");
         assertThat(Script.output("audit-verify", audit.directory(), "--head=" + heads.get(0)))
-                .doesNotContain("unproven");
-        assertThat(heads).hasSizeGreaterThan(written.kept("gateway").size());
+                .doesNotContain("pass --head");
+        assertThat(heads).hasSizeGreaterThan(originalLog.archiveFiles("gateway").size());
         for (String earlier : heads) {
             assertThat(AuditVerification.of(copy, earlier).fault()).isEmpty();
         }
     }
 
     @Test
-    void anEditedLine_isFound() throws Exception {
+    void anEditedLine_isDetected() throws Exception {
         tamper(file(2), lines -> lines.set(4, lines.get(4).replace("10.0.0.1", "10.0.0.2")));
         Script.Result result = script(audit.directory());
-        assertThat(result.output()).startsWith("The audit log does not verify: ");
-        assertFound(name(2) + ":5", "its hash is not that of its text", result.output());
+        assertThat(result.output()).startsWith("Audit log verification failed: ");
+        assertFault(name(2) + ":5", "the hash does not match the line's content", result.output());
         assertThat(result.exit()).isEqualTo(1);
     }
 
     @Test
-    void aDeletedLine_isFound() throws Exception {
+    void aDeletedLine_isDetected() throws Exception {
         tamper(file(2), lines -> lines.remove(4));
-        assertFound(name(2) + ":5", "does not follow on line");
+        assertFault(name(2) + ":5", "does not follow line");
     }
 
     @Test
-    void twoLinesInTheWrongOrder_areFound() throws Exception {
+    void swappedLines_areDetected() throws Exception {
         tamper(file(2), lines -> Collections.swap(lines, 4, 5));
-        assertFound(name(2) + ":5", "does not follow on line");
+        assertFault(name(2) + ":5", "does not follow line");
     }
 
     @Test
-    void aCutEnd_isFoundByTheHead_thatWasKeptElsewhere() throws Exception {
+    void truncation_isDetectedWithASavedHead() throws Exception {
         Path last = audit.files().get(audit.files().size() - 1);
-        int whole = audit.all().size();
+        int lineCount = audit.all().size();
         tamper(last, lines -> lines.remove(lines.size() - 1));
         assertThat(AuditVerification.of(copy).fault())
-                .as("a shorter log fits by itself")
+                .as("without a head, a truncated log still verifies")
                 .isEmpty();
         Script.Result result = script(audit.directory(), "--head=" + head());
         assertThat(result.exit()).isEqualTo(1);
-        assertFound(
+        assertFault(
                 last.getFileName() + ":end",
-                "the log ends with line " + (whole - 1) + ", but there was a line " + whole,
+                "the log may have been truncated: it ends at line " + (lineCount - 1) + ", but --head refers to line "
+                        + lineCount,
                 result.output());
         Files.delete(last);
-        assertFound(
+        assertFault(
                 "",
-                "no audit-000001.jsonl or later is there",
+                "no audit log files found (audit-000001.jsonl or later)",
                 AuditVerification.of(copy, head()).fault());
     }
 
     @Test
-    void anUnfinishedEnd_isFound_whenItStaysSo() throws Exception {
+    void anIncompleteLastLine_isDetected() throws Exception {
         Path last = audit.files().get(audit.files().size() - 1);
         Files.writeString(last, "{\"seq\":", StandardOpenOption.APPEND);
-        assertFound(last.getFileName() + ":" + Files.readAllLines(last).size(), "the line has no end");
+        assertFault(last.getFileName() + ":" + Files.readAllLines(last).size(), "the line is incomplete");
     }
 
     @Test
-    void aMissingFile_isFound_firstOrInTheMiddle() throws Exception {
-        Path aside = dir.resolve("aside");
+    void aMissingFirstOrMiddleFile_isDetected() throws Exception {
+        Path moved = dir.resolve("aside");
         Path second = file(2);
         String third = name(3);
-        Files.move(second, aside);
-        assertFound(third + ":1", "does not follow on line");
-        Files.move(aside, second);
+        Files.move(second, moved);
+        assertFault(third + ":1", "does not follow line");
+        Files.move(moved, second);
         String first = name(1);
         Files.delete(file(1));
-        assertFound(first, "is missing, though the log says it is kept");
+        assertFault(first, "the file is missing, but its deletion was not logged");
     }
 
     @Test
-    void whileTheGatewayRuns_andDeletesOldLines_theLogFits() throws Exception {
-        Path elsewhere = dir.resolve("running");
+    void theLogVerifies_whileTheGatewayRunsAndDeletesOldLines() throws Exception {
+        Path runningDir = dir.resolve("running");
         try (InProcessGateway gateway = InProcessGateway.start(
-                elsewhere,
+                runningDir,
                 "--audit-file-size",
                 "4KiB",
                 "--audit-max-size",
                 "16KiB",
-                "--quota-member-changes",
+                "--quota-node-write-rate",
                 "1000")) {
             AuditLines running = new AuditLines(gateway.dataDir());
             register(gateway, 3);
@@ -237,11 +247,14 @@ class AuditVerifyIT {
             awaitIntact(gateway);
             await().ignoreExceptionsInstanceOf(NoSuchFileException.class).untilAsserted(() -> assertThat(
                             AuditVerification.of(gateway.dataDir(), early).fault())
-                    .contains("is no longer kept, so the head cannot be compared"));
+                    .contains("is no longer retained, so it cannot be compared with --head"));
         }
     }
 
-    /** Retries as the program does, because the gateway may be writing a line or moving a file. */
+    /**
+     * Verifies the audit log of a running gateway, and retries until the verification succeeds. As with
+     * {@code audit-verify}, an attempt can fail while the gateway is writing a line or moving a file.
+     */
     private static AuditVerification awaitIntact(InProcessGateway gateway) {
         return await().ignoreExceptionsInstanceOf(NoSuchFileException.class)
                 .until(() -> AuditVerification.of(gateway.dataDir()), result -> result.fault()
@@ -249,15 +262,15 @@ class AuditVerifyIT {
     }
 
     @Test
-    void badArguments_areSaidSo() throws Exception {
-        assertThat(script(audit.directory(), "--head", "17:abc")).satisfies(verdict -> {
-            assertThat(verdict.exit()).isEqualTo(2);
-            assertThat(verdict.output()).contains("17:abc is no head (expected: 17:");
+    void invalidArguments_areReported() throws Exception {
+        assertThat(script(audit.directory(), "--head", "17:abc")).satisfies(result -> {
+            assertThat(result.exit()).isEqualTo(2);
+            assertThat(result.output()).contains("17:abc is not a valid value for --head (expected: a line");
         });
-        assertThat(script(dir.resolve("nowhere"))).satisfies(verdict -> {
-            assertThat(verdict.exit()).isEqualTo(2);
-            assertThat(verdict.output()).startsWith("audit-verify: ");
-            assertThat(verdict.output()).contains("is no directory");
+        assertThat(script(dir.resolve("nowhere"))).satisfies(result -> {
+            assertThat(result.exit()).isEqualTo(2);
+            assertThat(result.output()).startsWith("audit-verify: ");
+            assertThat(result.output()).contains("is not a directory");
         });
         assertThat(script().exit()).isEqualTo(2);
         assertThat(script("--nonsense", audit.directory()).output()).contains("unknown option --nonsense");

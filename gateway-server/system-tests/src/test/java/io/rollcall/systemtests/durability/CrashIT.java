@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.server.CrashingGateway;
-import io.rollcall.server.store.OlderStore;
-import io.rollcall.server.watch.Follower;
+import io.rollcall.server.store.StoreDumps;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -45,26 +45,39 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What was acknowledged is there after kill -9 at any instant (D1), nothing else was ever seen (D2), and nobody founds
- * twice, leads in an older term or takes up a revision again (B2, L1, W1).
+ * Kills the gateway with SIGKILL at random times, and verifies the following after each restart:
  *
- * <p>Clients of two namespaces act at random and keep a history; a watcher of each sees it happen, and another one hears
- * of it only after each restart. The long tests begin with each kind of store, and kill some gateways while they start.
- * {@code -Drollcall.crashes=…} says how many crashes each test has, {@code -Drollcall.seed=…} repeats what the clients chose,
- * though not the instant at which the system let them. The usual run crashes less often than {@code -Drollcall.all=true}.
+ * <ul>
+ *   <li>Every acknowledged change is still present (D1).
+ *   <li>No client has seen a change that was lost in the crash (D2).
+ *   <li>At most one session per epoch is told to bootstrap the cluster (B2).
+ *   <li>No election term decreases (L1), and no revision is reused (W1).
+ * </ul>
  *
- * <p>The fault that asked for the other beginnings: a restored store that was killed once was refused for ever.
+ * <p>Clients in two namespaces run random operations and record the replies. In each namespace, one watcher follows the
+ * changes live, and another catches up only after each restart. The tests tagged "long" use a store that was restored
+ * from a backup, was migrated from an older schema, or is on a full disk. With {@code -Drollcall.all=true}, there are
+ * more crashes, and the gateway is sometimes killed during startup.
+ *
+ * <p>{@code -Drollcall.crashes=…} sets the number of crashes per test. {@code -Drollcall.seed=…} reproduces the
+ * clients' choices, but not their timing.
  */
 class CrashIT {
     private static final int NODES = 3;
     private static final boolean ALL = Boolean.getBoolean("rollcall.all");
-    /** These repeat the tests on SQLite, and so have fewer rounds. */
+    /**
+     * Whether to run more crashes per test. This is false when the tests are repeated on etcd, because the extra
+     * crashes have already been run on SQLite.
+     */
     private static final boolean HAS_MORE_ROUNDS = ALL && !GatewayBuilder.isEtcdRun();
 
-    /** When the store is opened, about: a start is killed at some instant between these. */
-    private static final int EARLIEST_MILLIS = 200;
+    /**
+     * The minimum delay between launching a gateway and killing it during startup. The actual delay is random, within a
+     * range chosen so that the kill is likely to occur while the gateway opens its store.
+     */
+    private static final int MIN_KILL_DELAY_MILLIS = 200;
 
-    private static final int LATEST_MILLIS = 1_400;
+    private static final int MAX_KILL_DELAY_MILLIS = 1_400;
 
     @TempDir
     private Path dir;
@@ -72,28 +85,32 @@ class CrashIT {
     private final AtomicLong counter = new AtomicLong();
     private final Map<String, Tenant> tenants = Map.of("alpha", new Tenant(), "beta", new Tenant());
 
-    /** One namespace, through all crashes. */
+    /** The state that the test keeps for one namespace across all crashes. */
     private static final class Tenant {
         private final AcknowledgedHistory history = new AcknowledgedHistory();
-        private final Replay seen = new Replay();
-        private final Replay heard = new Replay();
+        private final Replay liveReplay = new Replay();
+        private final Replay catchUpReplay = new Replay();
     }
 
     private GatewayBuilder gateway() {
-        return GatewayBuilder.in(dir).options(GatewayBuilder.NO_RATE_LIMITS).options("--cluster-lease=1m");
+        return GatewayBuilder.in(dir).options(GatewayBuilder.NO_RATE_LIMITS).options("--cluster-lease-ttl=1m");
     }
 
     private static MemberChannel operator(RunningGateway gateway, String namespace) throws Exception {
-        Member member = gateway.certs().namespace(namespace).operator();
-        return new MemberChannel(gateway, member.credential(), member.token());
+        DevCredentials credentials = gateway.certs().namespace(namespace).operator();
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     @Test
     @Tag("etcd")
-    void d1_b2_l1_w1_whatWasAcknowledged_survivesKillMinus9_atAnyInstant() throws Exception {
+    void d1_b2_l1_w1_acknowledgedChanges_surviveKillMinus9AtAnyMoment() throws Exception {
         surviveCrashes(HAS_MORE_ROUNDS ? 8 : 3);
     }
 
+    /**
+     * Regression test for a bug in which a store that had been restored from a backup could never be opened again after
+     * a crash.
+     */
     @Test
     @Tag("long")
     void d1_aRestoredBackup_survivesKillMinus9() throws Exception {
@@ -107,7 +124,7 @@ class CrashIT {
     @Test
     @Tag("long")
     void d1_aMigratedStore_survivesKillMinus9() throws Exception {
-        OlderStore.write(OlderStore.UNSERVED, dir.resolve("data"));
+        StoreDumps.write(StoreDumps.UNSERVED, dir.resolve("data"));
         surviveCrashes(2);
     }
 
@@ -122,16 +139,17 @@ class CrashIT {
 
     private void killOnFullDisk(SmallDisk disk) throws Exception {
         try (GatewayProcess gateway = gateway().startProcess();
-                MemberChannel one = operator(gateway, "alpha")) {
+                MemberChannel channel = operator(gateway, "alpha")) {
             disk.fill();
             ResetBootstrapRequest reset = ResetBootstrapRequest.newBuilder()
                     .setForce(true)
                     .setReason("to fill the log")
                     .build();
-            // The log may have room for a change or two; what is refused then must not be there later.
+            // Send changes until one is refused. Although the disk is full, the first few changes may fit in blocks
+            // that are already allocated. The refused change must not appear after the restart.
             await().until(() -> {
                 try {
-                    GatewayServiceGrpc.newBlockingStub(one.channel()).resetBootstrap(reset);
+                    GatewayServiceGrpc.newBlockingStub(channel.channel()).resetBootstrap(reset);
                     return false;
                 } catch (StatusRuntimeException refused) {
                     return refused.getStatus().getCode() == Status.Code.UNAVAILABLE;
@@ -143,19 +161,21 @@ class CrashIT {
         disk.free();
     }
 
-    private void surviveCrashes(int usually) throws Exception {
-        int crashes = Integer.getInteger("rollcall.crashes", usually);
+    private void surviveCrashes(int defaultCrashes) throws Exception {
+        int crashes = Integer.getInteger("rollcall.crashes", defaultCrashes);
         long seed = Long.getLong("rollcall.seed", System.nanoTime());
         Random random = new Random(seed);
         try {
             for (int crash = 0; crash < crashes; crash++) {
-                if (ALL && crash % 8 < 2) { // the first starts have the most to do
+                // In the first two of every eight rounds, also kill a gateway while it is starting. Rounds 0 and 1 are
+                // included on purpose, because the earliest startups do the most initialization work.
+                if (ALL && crash % 8 < 2) {
                     killWhileStarting(random);
                 }
                 try (GatewayProcess gateway = gateway().startProcess()) {
                     check(gateway);
-                    liveUntil(gateway, random, () -> {
-                        awaitActs(20 + random.nextInt(60));
+                    runLoadUntil(gateway, random, () -> {
+                        awaitOperations(20 + random.nextInt(60));
                         gateway.process().kill();
                     });
                 }
@@ -164,12 +184,13 @@ class CrashIT {
         } catch (AssertionError e) {
             throw new AssertionError("repeat with -Drollcall.seed=" + seed, e);
         }
-        System.out.printf("D1: %d acknowledged registrations and removals through %d crashes%n", acts(), crashes);
+        System.out.printf(
+                "D1: %d acknowledged registrations and removals through %d crashes%n", operationCount(), crashes);
     }
 
     private void killWhileStarting(Random random) throws InterruptedException {
         try (ChildProcess starting = new GatewayJvm().run(gateway().arguments())) {
-            Thread.sleep(EARLIEST_MILLIS + random.nextInt(LATEST_MILLIS - EARLIEST_MILLIS));
+            Thread.sleep(MIN_KILL_DELAY_MILLIS + random.nextInt(MAX_KILL_DELAY_MILLIS - MIN_KILL_DELAY_MILLIS));
             starting.kill();
         }
     }
@@ -180,28 +201,31 @@ class CrashIT {
         }
     }
 
-    private void awaitActs(int more) {
-        int due = acts() + more;
-        await().pollInterval(Duration.ofMillis(1)).until(() -> acts() >= due);
+    private void awaitOperations(int more) {
+        int target = operationCount() + more;
+        await().pollInterval(Duration.ofMillis(1)).until(() -> operationCount() >= target);
     }
 
-    private int acts() {
+    private int operationCount() {
         return tenants.values().stream()
-                .mapToInt(tenant -> tenant.history.acts())
+                .mapToInt(tenant -> tenant.history.operationCount())
                 .sum();
     }
 
-    /** {@link RestartIT} crashes at the same points in the default run, without concurrent clients. */
+    /**
+     * Crashes the gateway at each stage of a commit while clients are running. This test is tagged "long". In the
+     * default run, {@link RestartIT} covers the same stages without concurrent clients.
+     */
     @Tag("long")
     @Tag("etcd")
     @ParameterizedTest
     @EnumSource(CrashingGateway.Point.class)
-    void d1_d2_whatWasAcknowledged_survivesACrashAtEachPointOfACommit(CrashingGateway.Point point) throws Exception {
+    void d1_d2_acknowledgedChanges_surviveACrashAtEachPointOfACommit(CrashingGateway.Point point) throws Exception {
         Random random = new Random(point.ordinal());
-        restartAndCheck(); // both watchers begin with nothing
+        restartAndCheck(); // gives both watchers their initial snapshot before any change is made
         for (int commit : HAS_MORE_ROUNDS ? List.of(1, 7, 40) : List.of(7)) {
             try (GatewayProcess gateway = Crashes.startCrashing(gateway(), point, commit)) {
-                liveUntil(gateway, random, () -> {
+                runLoadUntil(gateway, random, () -> {
                     if (point == CrashingGateway.Point.BEFORE_WRITE) {
                         gateway.process().awaitLine(CrashingGateway.BLOCKED);
                         gateway.process().kill();
@@ -214,62 +238,72 @@ class CrashIT {
         }
     }
 
-    /** With {@code --all}, the gateway is a process that receives SIGTERM. */
+    /**
+     * By default, the gateway runs in this JVM and is shut down directly. Under {@code scripts/test --all}, it runs as
+     * a separate process and is shut down with SIGTERM.
+     */
     @Test
     @Tag("etcd")
-    void d1_whatWasAcknowledged_isThereAfterAShutdownUnderLoad() throws Exception {
+    void d1_acknowledgedChanges_surviveAShutdownUnderLoad() throws Exception {
         try (RunningGateway gateway = ALL ? gateway().startProcess() : gateway().start()) {
             check(gateway);
-            liveUntil(gateway, new Random(3), () -> {
-                awaitActs(20);
+            runLoadUntil(gateway, new Random(3), () -> {
+                awaitOperations(20);
                 gateway.shutDown();
             });
         }
         restartAndCheck();
     }
 
-    /** What brings a gateway's life to its end. */
-    private interface End {
-        void come() throws Exception;
+    /** An action that kills or shuts down the gateway. */
+    private interface Termination {
+        void run() throws Exception;
     }
 
-    /** All act for a while, then the gateway is gone, and they with it. */
-    private void liveUntil(RunningGateway gateway, Random random, End end) throws Exception {
+    /**
+     * Runs the random clients and live watchers until {@code termination} has stopped the gateway. Returns after the
+     * clients and watchers have finished.
+     */
+    private void runLoadUntil(RunningGateway gateway, Random random, Termination termination) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         List<CompletableFuture<Void>> clients = new ArrayList<>();
         for (String namespace : List.of("alpha", "beta")) {
             Tenant tenant = tenants.get(namespace);
-            DevNamespace members = gateway.certs().namespace(namespace);
+            DevNamespace namespaceCerts = gateway.certs().namespace(namespace);
             for (int node = 0; node <= NODES; node++) {
-                Member member = node == 0 ? members.operator() : members.node(node);
-                Random chance = new Random(random.nextLong());
+                DevCredentials credentials = node == 0 ? namespaceCerts.operator() : namespaceCerts.node(node);
+                Random clientRandom = new Random(random.nextLong());
                 clients.add(CompletableFuture.runAsync(
-                        new RandomClient(gateway, member, node, tenant.history, counter, chance, stop),
+                        new RandomClient(gateway, credentials, node, tenant.history, counter, clientRandom, stop),
                         client -> new Thread(client, "random-client").start()));
             }
         }
         try (MemberChannel alpha = operator(gateway, "alpha");
                 MemberChannel beta = operator(gateway, "beta")) {
-            Follower ofAlpha = new Follower(alpha.channel(), tenants.get("alpha").seen, Integer.MAX_VALUE);
-            Follower ofBeta = new Follower(beta.channel(), tenants.get("beta").seen, Integer.MAX_VALUE);
+            TestWatchClient alphaWatcher =
+                    new TestWatchClient(alpha.channel(), tenants.get("alpha").liveReplay, Integer.MAX_VALUE);
+            TestWatchClient betaWatcher =
+                    new TestWatchClient(beta.channel(), tenants.get("beta").liveReplay, Integer.MAX_VALUE);
             try {
-                end.come();
+                termination.run();
             } finally {
                 stop.set(true);
             }
             CompletableFuture.allOf(clients.toArray(CompletableFuture[]::new)).join();
-            requireNoAssertion(ofAlpha.awaitEnd());
-            requireNoAssertion(ofBeta.awaitEnd());
+            rethrowIfAssertionError(alphaWatcher.awaitClose());
+            rethrowIfAssertionError(betaWatcher.awaitClose());
         }
     }
 
-    private static void requireNoAssertion(Throwable end) {
-        if (end instanceof AssertionError failed) {
+    private static void rethrowIfAssertionError(Throwable cause) {
+        if (cause instanceof AssertionError failed) {
             throw failed;
         }
     }
 
-    /** What a gateway shows that has just started. */
+    /**
+     * Verifies that a newly started gateway's state is consistent with all replies and watch events received so far.
+     */
     private void check(RunningGateway gateway) throws Exception {
         for (String namespace : List.of("alpha", "beta")) {
             try (MemberChannel channel = operator(gateway, namespace)) {
@@ -277,28 +311,28 @@ class CrashIT {
                 GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
                 long revision =
                         stub.getStats(GetStatsRequest.getDefaultInstance()).getRevision();
-                catchUp(channel, tenant.seen, revision);
-                catchUp(channel, tenant.heard, revision);
-                assertThat(tenant.seen.resyncs())
-                        .as("all that was missed is still held")
+                catchUp(channel, tenant.liveReplay, revision);
+                catchUp(channel, tenant.catchUpReplay, revision);
+                assertThat(tenant.liveReplay.resyncs())
+                        .as("all missed changes are still retained")
                         .isZero();
-                assertThat(tenant.heard.resyncs()).isZero();
-                assertThat(tenant.seen.applied().equals(tenant.heard.applied()))
-                        .as("D2, W1: what was seen before the crash is what there is after it")
+                assertThat(tenant.catchUpReplay.resyncs()).isZero();
+                assertThat(tenant.liveReplay.applied().equals(tenant.catchUpReplay.applied()))
+                        .as("D2, W1: the changes seen before the crash match the history after it")
                         .isTrue();
-                assertThat(tenant.seen.view()).isEqualTo(tenant.heard.view());
+                assertThat(tenant.liveReplay.view()).isEqualTo(tenant.catchUpReplay.view());
                 GetNodesResponse nodes = stub.getNodes(GetNodesRequest.newBuilder()
                         .addAllStatuses(List.of("active", "suspected", "failed"))
                         .build());
                 tenant.history.check(nodes, stub.getLeader(GetLeaderRequest.getDefaultInstance()));
-                tenant.history.check(tenant.heard.applied());
+                tenant.history.check(tenant.catchUpReplay.applied());
             }
         }
     }
 
     private static void catchUp(MemberChannel channel, Replay replay, long revision) throws InterruptedException {
-        Follower follower = new Follower(channel.channel(), replay, Integer.MAX_VALUE);
+        TestWatchClient follower = new TestWatchClient(channel.channel(), replay, Integer.MAX_VALUE);
         await().until(() -> replay.revision() >= revision);
-        follower.cut();
+        follower.cancel();
     }
 }

@@ -11,13 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Crashes gateways, or leaves their SQLite files as a crash would. */
+/** Helpers that crash a gateway, or that put its SQLite files into the state that a crash would leave. */
 final class Crashes {
     private static final String STORE_FILES = "registry.db*";
 
     private Crashes() {}
 
-    /** Starts a {@link CrashingGateway} that does not survive its n-th commit. */
+    /**
+     * Starts a {@link CrashingGateway} that crashes when commit number {@code commit} reaches the stage {@code point}.
+     */
     static GatewayProcess startCrashing(GatewayBuilder gateway, CrashingGateway.Point point, int commit) {
         return gateway.startProcess(new GatewayJvm()
                 .main(CrashingGateway.class)
@@ -25,8 +27,8 @@ final class Crashes {
     }
 
     /**
-     * Stops an idle gateway, and undoes what the shutdown wrote to the store. As after kill -9, the latest commits are
-     * only in the write-ahead log.
+     * Simulates a crash of an idle in-process gateway. Copies the store files, shuts the gateway down, and then
+     * restores the copy. This leaves the latest commits only in the write-ahead log, as kill -9 would.
      */
     static void simulate(InProcessGateway gateway) throws IOException {
         Path image = gateway.dataDir().resolveSibling("crash-image");
@@ -35,7 +37,10 @@ final class Crashes {
         copyStore(image, gateway.dataDir());
     }
 
-    /** Replaces the database and its write-ahead log in one directory with those of another. */
+    /**
+     * Copies the SQLite database and its write-ahead log to another data directory, replacing any store files in that
+     * directory.
+     */
     static void copyStore(Path from, Path to) throws IOException {
         try (DirectoryStream<Path> old = Files.newDirectoryStream(Files.createDirectories(to), STORE_FILES)) {
             for (Path file : old) {

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.durability;
 
-import static io.rollcall.systemtests.harness.NodeCalls.beat;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
@@ -14,8 +14,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.rollcall.client.SessionState;
-import io.rollcall.server.watch.Follower;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** D3, T4: a disk that fills up and has room again, under the real gateway. */
+/**
+ * Fills a real gateway's disk and later frees it. Verifies that changes fail with a clear error (D3), and that no node
+ * expires because of the outage (T4).
+ */
 @Timeout(300)
 class FullDiskIT {
     private static final int TIMEOUT_SECONDS = 60;
@@ -38,77 +41,86 @@ class FullDiskIT {
     private Path dir;
 
     @Test
-    void d1_d2_d3_t4_aFullDisk_refusesChanges_andCostsNobodyAnything() throws Exception {
-        Replay seen = new Replay();
+    void d1_d2_d3_t4_aFullDisk_refusesChanges_andLosesNoSessionsOrData() throws Exception {
+        Replay liveReplay = new Replay();
         long acknowledged;
         try (SmallDisk disk = new SmallDisk(dir.resolve("data"), "12m")) {
             try (InProcessGateway gateway = GatewayBuilder.in(dir)
                             .options(GatewayBuilder.NO_RATE_LIMITS)
                             .options("--heartbeat-interval=1s", "--node-timeout=" + TIMEOUT_SECONDS + "s")
                             .start();
-                    MemberChannel one = node(gateway, 1);
-                    MemberChannel two = node(gateway, 2);
-                    MemberChannel four = node(gateway, 4);
-                    MemberNode three = new MemberNode(
+                    MemberChannel node1 = node(gateway, 1);
+                    MemberChannel node2 = node(gateway, 2);
+                    MemberChannel node4 = node(gateway, 4);
+                    MemberNode node3 = new MemberNode(
                             List.of(gateway.target()),
                             gateway.certs().namespace("alpha").nodeDirectory(3))) {
                 gateway.clock().freeze();
-                register(one, 1, 11);
-                Follower watcher = new Follower(one.channel(), seen, Integer.MAX_VALUE);
-                acknowledged = register(two, 2, 22).getRevision();
-                assertThat(beat(two, 2, 22).getStatus()).isEqualTo("acknowledged");
+                register(node1, 1, 11);
+                TestWatchClient watcher = new TestWatchClient(node1.channel(), liveReplay, Integer.MAX_VALUE);
+                acknowledged = register(node2, 2, 22).getRevision();
+                assertThat(heartbeat(node2, 2, 22).getStatus()).isEqualTo("acknowledged");
                 disk.fill();
-                refusedForWantOfRoom(four);
+                awaitDiskFullRefusal(node4);
 
                 for (int seconds = 0; seconds < 2 * TIMEOUT_SECONDS; seconds += 10) {
                     gateway.elapse(Duration.ofSeconds(10));
-                    assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-                    assertThat(listed(one))
-                            .as("node 2 is silent, but cannot register anew")
+                    assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
+                    assertThat(listed(node1))
+                            .as("node 2 sends no heartbeats, but must not expire while it could not register again")
                             .contains(1, 2, 3);
                 }
-                awaitHeartbeatOfNode3(gateway, one);
-                await().until(() -> three.session().state() == SessionState.REGISTERED);
-                assertThat(three.registrations()).hasSize(1);
+                awaitHeartbeatOfNode3(gateway, node1);
+                await().until(() -> node3.session().state() == SessionState.REGISTERED);
+                assertThat(node3.registrations()).hasSize(1);
 
                 disk.free();
                 await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                        .until(() -> register(four, 4, 44).getRevision() > acknowledged);
+                        .until(() -> register(node4, 4, 44).getRevision() > acknowledged);
                 gateway.elapse(Duration.ofSeconds(1));
-                assertThat(beat(two, 2, 22).getStatus())
-                        .as("T4: the outage counts against nobody")
+                assertThat(heartbeat(node2, 2, 22).getStatus())
+                        .as("T4: the outage does not count against a lease")
                         .isEqualTo("acknowledged");
-                assertThat(beat(one, 1, 11).getStatus()).isEqualTo("acknowledged");
-                await().until(() -> seen.view().get(0).equals(revision(one)));
-                watcher.cut();
+                assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
+                await().until(() -> liveReplay.view().get(0).equals(revision(node1)));
+                watcher.cancel();
                 Crashes.simulate(gateway);
             }
             try (InProcessGateway gateway = InProcessGateway.start(dir);
-                    MemberChannel one = node(gateway, 1)) {
-                assertThat(listed(one)).contains(1, 3, 4);
-                Replay heard = new Replay();
-                new Follower(one.channel(), heard, 1).awaitFed().cut();
-                new Follower(one.channel(), seen, 1).awaitFed().cut();
-                assertThat(seen.resyncs()).as("D2: what was seen is there").isZero();
-                assertThat(seen.view()).isEqualTo(heard.view());
+                    MemberChannel node1 = node(gateway, 1)) {
+                assertThat(listed(node1)).contains(1, 3, 4);
+                Replay freshReplay = new Replay();
+                new TestWatchClient(node1.channel(), freshReplay, 1)
+                        .awaitInitialMessages()
+                        .cancel();
+                new TestWatchClient(node1.channel(), liveReplay, 1)
+                        .awaitInitialMessages()
+                        .cancel();
+                assertThat(liveReplay.resyncs())
+                        .as("D2: every change that the watcher received is durable")
+                        .isZero();
+                assertThat(liveReplay.view()).isEqualTo(freshReplay.view());
             }
         }
     }
 
-    private static void awaitHeartbeatOfNode3(InProcessGateway gateway, MemberChannel witness) {
+    private static void awaitHeartbeatOfNode3(InProcessGateway gateway, MemberChannel observer) {
         long since = gateway.clock().instant().getEpochSecond();
-        await("a heartbeat of the Java client").until(() -> {
-            gateway.elapse(Duration.ofSeconds(1)); // A cached list must not hide the heartbeat.
-            return stub(witness).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
+        await("a heartbeat from the Java client").until(() -> {
+            gateway.elapse(Duration.ofSeconds(1)); // Expire any cached node list.
+            return stub(observer).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
                     .anyMatch(node -> node.getNodeId() == 3 && node.getLastSeen() >= since);
         });
     }
 
-    /** The log may have room for a change or two. */
-    private static void refusedForWantOfRoom(MemberChannel four) {
+    /**
+     * Registers repeatedly until the gateway refuses a call. Although the disk is full, the first few calls may
+     * succeed, because their data may fit in blocks that are already allocated.
+     */
+    private static void awaitDiskFullRefusal(MemberChannel node4) {
         await().untilAsserted(() -> {
             long before = System.nanoTime();
-            assertThatThrownBy(() -> register(four, 4, before))
+            assertThatThrownBy(() -> register(node4, 4, before))
                     .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
                         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
                         assertThat(StatusProto.fromThrowable(refused).getDetailsList())

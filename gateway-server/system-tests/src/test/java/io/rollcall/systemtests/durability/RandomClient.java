@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -23,14 +23,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A node, or an operator (node 0), that acts at random until the gateway is gone, and writes down what it is told. */
+/**
+ * A client that runs random operations until the gateway stops, and records the replies. It acts as an operator if the
+ * node ID is 0, and as a node otherwise.
+ */
 final class RandomClient implements Runnable {
-    /** What a call says whose reply the crash has swallowed; netty's own "channel closed" comes as UNKNOWN. */
-    private static final Set<Status.Code> LOST =
+    /**
+     * The status codes that a call can fail with if its reply is lost in a crash. Netty's "channel closed" error is
+     * reported as UNKNOWN.
+     */
+    private static final Set<Status.Code> REPLY_LOST_CODES =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.CANCELLED, Status.Code.UNKNOWN);
 
     private final RunningGateway gateway;
-    private final Member member;
+    private final DevCredentials credentials;
     private final int node;
     private final AcknowledgedHistory history;
     private final AtomicLong counter;
@@ -38,17 +44,22 @@ final class RandomClient implements Runnable {
     private final AtomicBoolean stop;
     private long incarnation;
 
-    /** @param counter gives incarnations and terms that rise through all crashes */
+    /**
+     * Creates a client.
+     *
+     * @param counter the source of new incarnations (session IDs) and election terms. The counter is not reset when the
+     *     gateway crashes, so no value is used twice.
+     */
     RandomClient(
             RunningGateway gateway,
-            Member member,
+            DevCredentials credentials,
             int node,
             AcknowledgedHistory history,
             AtomicLong counter,
             Random random,
             AtomicBoolean stop) {
         this.gateway = gateway;
-        this.member = member;
+        this.credentials = credentials;
         this.node = node;
         this.history = history;
         this.counter = counter;
@@ -58,45 +69,45 @@ final class RandomClient implements Runnable {
 
     @Override
     public void run() {
-        try (MemberChannel channel = new MemberChannel(gateway, member.credential(), member.token())) {
+        try (MemberChannel channel = new MemberChannel(gateway, credentials.credential(), credentials.token())) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
             if (node > 0) {
-                // A client that was not answered asks again, in the same words (B1).
-                register(stub, history.unanswered(node).orElseGet(counter::incrementAndGet));
+                // If the previous registration got no reply, retry it with the same incarnation (B1).
+                register(stub, history.pendingRegistration(node).orElseGet(counter::incrementAndGet));
             }
             while (!stop.get()) {
-                act(stub);
+                runOperation(stub);
             }
         } catch (StatusRuntimeException e) {
-            if (!LOST.contains(e.getStatus().getCode())) {
+            if (!REPLY_LOST_CODES.contains(e.getStatus().getCode())) {
                 throw e;
             }
         } catch (Exception e) {
-            throw new AssertionError("node " + node + " could not go on", e);
+            throw new AssertionError("node " + node + " failed unexpectedly", e);
         }
     }
 
-    private void act(GatewayServiceBlockingStub stub) {
+    private void runOperation(GatewayServiceBlockingStub stub) {
         if (node == 0) {
-            int due = history.acts() + 1 + random.nextInt(20);
+            int target = history.operationCount() + 1 + random.nextInt(20);
             await().pollInterval(Duration.ofMillis(5))
                     .pollInSameThread()
-                    .until(() -> history.acts() >= due || stop.get());
+                    .until(() -> history.operationCount() >= target || stop.get());
             reset(stub);
             return;
         }
-        int chance = random.nextInt(10);
-        if (chance < 5 || incarnation == 0) {
+        int roll = random.nextInt(10);
+        if (roll < 5 || incarnation == 0) {
             register(stub, counter.incrementAndGet());
-        } else if (chance < 8) {
-            lead(stub);
+        } else if (roll < 8) {
+            reportLeader(stub);
         } else {
             remove(stub);
         }
     }
 
     private void register(GatewayServiceBlockingStub stub, long session) {
-        history.asks(node, session);
+        history.requested(node, session);
         RegisterNodeResponse reply = stub.registerNode(RegisterNodeRequest.newBuilder()
                 .setNodeId(node)
                 .setIpAddress("10.0.0." + node)
@@ -107,45 +118,46 @@ final class RandomClient implements Runnable {
                 node,
                 session,
                 reply.getIsBootstrap(),
-                at(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
+                position(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
         incarnation = session;
     }
 
     private void remove(GatewayServiceBlockingStub stub) {
-        history.asks(node, 0);
+        history.requested(node, 0);
         RemoveNodeResponse reply = stub.removeNode(RemoveNodeRequest.newBuilder()
                 .setNodeId(node)
                 .setIncarnation(incarnation)
                 .build());
         if (!reply.getStatus().equals("removed")) {
-            throw new AssertionError("node " + node + " was not there to be removed: " + reply);
+            throw new AssertionError("node " + node + " could not be removed: " + reply);
         }
-        history.removed(node, at(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
+        history.removed(node, position(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
         incarnation = 0;
     }
 
-    private void lead(GatewayServiceBlockingStub stub) {
+    private void reportLeader(GatewayServiceBlockingStub stub) {
         long term = counter.incrementAndGet();
         UpdateLeaderResponse reply = stub.updateLeader(UpdateLeaderRequest.newBuilder()
                 .setLeaderId(node)
                 .setIncarnation(incarnation)
                 .setTerm(term)
                 .build());
-        // Refused where somebody was elected in a later term meanwhile, or an operator has reset the epoch.
+        // Record the leader report only if it was accepted. The gateway can legitimately refuse the report if another
+        // node has reported a higher term, or if the operator has reset the namespace's bootstrap state.
         if (reply.getStatus().equals("updated")) {
-            history.led(node, term, at(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
+            history.leaderReported(node, term, position(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
         }
     }
 
     private void reset(GatewayServiceBlockingStub stub) {
         ResetBootstrapResponse reply = stub.resetBootstrap(ResetBootstrapRequest.newBuilder()
                 .setForce(true)
-                .setReason("to see whether it is kept")
+                .setReason("durability test")
                 .build());
-        history.reset(at(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
+        history.reset(position(reply.getRegistryId(), reply.getRevision(), reply.getEpoch()));
     }
 
-    private static AcknowledgedHistory.Place at(String registryId, long revision, long epoch) {
-        return new AcknowledgedHistory.Place(registryId, revision, epoch);
+    private static AcknowledgedHistory.Position position(String registryId, long revision, long epoch) {
+        return new AcknowledgedHistory.Position(registryId, revision, epoch);
     }
 }

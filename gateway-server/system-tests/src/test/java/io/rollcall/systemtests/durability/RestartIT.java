@@ -15,8 +15,8 @@ import io.rollcall.client.NodeSession;
 import io.rollcall.client.WatchListener;
 import io.rollcall.server.CrashingGateway;
 import io.rollcall.server.CrashingGateway.Point;
-import io.rollcall.server.watch.Follower;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayClock;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -40,27 +40,32 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the cluster's members notice when the gateway is away and comes back. */
+/** Tests what nodes and watchers observe when the gateway restarts. */
 class RestartIT {
     @TempDir
     private Path dir;
 
-    /** The second commit is one that the gateway does not survive; what became of it is told by where it crashed. */
+    /**
+     * Crashes the gateway while it is committing the second node's registration. Whether that registration survives the
+     * crash depends on {@code point}, the stage of the commit at which the crash occurs.
+     */
     @ParameterizedTest
     @EnumSource(Point.class)
-    void b1_b2_d1_aNodeWhoseAnswerTheCrashSwallowed_asksAgain_andIsToldTheSame(Point point) throws Exception {
-        Replay seen = new Replay();
+    void b1_b2_d1_aRegistrationWhoseReplyWasLostInACrash_getsTheSameResultOnRetry(Point point) throws Exception {
+        Replay replay = new Replay();
         try (GatewayProcess gateway = Crashes.startCrashing(GatewayBuilder.in(dir), point, 2);
-                MemberChannel one = node(gateway, 1);
-                MemberChannel two = node(gateway, 2)) {
-            assertThat(register(one, 1, 11).getIsBootstrap()).isTrue();
-            Follower watcher = new Follower(one.channel(), seen, Integer.MAX_VALUE);
-            await().until(() -> seen.revision() > 0);
-            CompletableFuture<?> reply = CompletableFuture.runAsync(() -> register(two, 2, 22));
+                MemberChannel node1 = node(gateway, 1);
+                MemberChannel node2 = node(gateway, 2)) {
+            assertThat(register(node1, 1, 11).getIsBootstrap()).isTrue();
+            TestWatchClient watcher = new TestWatchClient(node1.channel(), replay, Integer.MAX_VALUE);
+            await().until(() -> replay.revision() > 0);
+            CompletableFuture<?> reply = CompletableFuture.runAsync(() -> register(node2, 2, 22));
             if (point == Point.BEFORE_WRITE) {
                 gateway.process().awaitLine(CrashingGateway.BLOCKED);
-                // A premature reply would arrive before this one, which uses the same connection.
-                assertThat(NodeCalls.listed(two))
+                // Node 2's registration is now blocked in its commit, and must not have been acknowledged. Request the
+                // node list over the same connection, so that any premature acknowledgment arrives before the list
+                // does.
+                assertThat(NodeCalls.listed(node2))
                         .as("D2: the blocked change is not visible")
                         .containsExactly(1);
                 gateway.process().kill();
@@ -69,83 +74,99 @@ class RestartIT {
             }
             assertThatThrownBy(reply::join, "D1: the registration is not acknowledged")
                     .hasMessageContaining("UNAVAILABLE");
-            assertThat(watcher.awaitEnd()).isNotInstanceOf(AssertionError.class);
+            assertThat(watcher.awaitClose()).isNotInstanceOf(AssertionError.class);
         }
         try (InProcessGateway gateway = InProcessGateway.start(dir);
-                MemberChannel one = node(gateway, 1);
-                MemberChannel two = node(gateway, 2)) {
-            assertThat(stub(one).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList())
+                MemberChannel node1 = node(gateway, 1);
+                MemberChannel node2 = node(gateway, 2)) {
+            assertThat(stub(node1)
+                            .getNodes(GetNodesRequest.getDefaultInstance())
+                            .getNodesList())
                     .extracting(NodeInfo::getNodeId)
                     .contains(1)
                     .hasSize(point == Point.BEFORE_WRITE ? 1 : 2);
-            new Follower(one.channel(), seen, 1).awaitFed().cut();
-            assertThat(seen.resyncs()).as("what it had seen is there").isZero();
-            assertThat(register(one, 1, 11).getIsBootstrap()).as("the founder").isTrue();
-            RegisterNodeResponse again = register(two, 2, 22);
-            assertThat(again.getIsBootstrap()).isFalse();
-            assertThat(again.getStatus()).isEqualTo(point == Point.BEFORE_WRITE ? "registered" : "updated");
+            new TestWatchClient(node1.channel(), replay, 1)
+                    .awaitInitialMessages()
+                    .cancel();
+            assertThat(replay.resyncs())
+                    .as("every change that the watcher received is durable")
+                    .isZero();
+            assertThat(register(node1, 1, 11).getIsBootstrap())
+                    .as("the bootstrap node keeps its grant")
+                    .isTrue();
+            RegisterNodeResponse retry = register(node2, 2, 22);
+            assertThat(retry.getIsBootstrap()).isFalse();
+            assertThat(retry.getStatus()).isEqualTo(point == Point.BEFORE_WRITE ? "registered" : "updated");
         }
     }
 
     @Test
     @Tag("quick")
-    void b2_l1_t4_w1_aRestart_isHardlyNoticed() throws Exception {
+    void b2_l1_t4_w1_aRestart_preservesBootstrapTermLeasesAndWatches() throws Exception {
         Replay watcher = new Replay();
         long term;
         GatewayClock clock = new GatewayClock();
         clock.freeze();
         GatewayBuilder builder = GatewayBuilder.in(dir).clock(clock).options("--node-timeout=60s");
         try (InProcessGateway gateway = builder.start();
-                MemberChannel one = node(gateway, 1);
-                MemberChannel two = node(gateway, 2)) {
-            register(one, 1, 11);
-            register(two, 2, 22);
-            term = stub(one)
+                MemberChannel node1 = node(gateway, 1);
+                MemberChannel node2 = node(gateway, 2)) {
+            register(node1, 1, 11);
+            register(node2, 2, 22);
+            term = stub(node1)
                     .updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(1)
                             .setIncarnation(11)
                             .setTerm(7)
                             .build())
                     .getTerm();
-            new Follower(one.channel(), watcher, 1).awaitFed().cut();
+            new TestWatchClient(node1.channel(), watcher, 1)
+                    .awaitInitialMessages()
+                    .cancel();
             gateway.elapse(Duration.ofSeconds(30));
             Crashes.simulate(gateway);
         }
-        clock.jump(Duration.ofMinutes(5)); // longer than the node timeout: the gateway is away, and no lease runs
+        clock.jump(Duration.ofMinutes(5)); // downtime longer than the node timeout must not expire any node
         try (InProcessGateway gateway = builder.start();
-                MemberChannel one = node(gateway, 1);
-                MemberChannel three = node(gateway, 3)) {
+                MemberChannel node1 = node(gateway, 1);
+                MemberChannel node3 = node(gateway, 3)) {
             gateway.elapse(Duration.ofSeconds(55));
-            assertThat(stub(one)
+            assertThat(stub(node1)
                             .heartbeat(HeartbeatRequest.newBuilder()
                                     .setNodeId(1)
                                     .setIncarnation(11)
                                     .build())
                             .getStatus())
-                    .as("T4: its full time")
+                    .as("T4: the node gets a full timeout after the restart")
                     .isEqualTo("acknowledged");
-            assertThat(stub(one).getLeader(GetLeaderRequest.getDefaultInstance()))
+            assertThat(stub(node1).getLeader(GetLeaderRequest.getDefaultInstance()))
                     .satisfies(leader -> {
-                        assertThat(leader.getTerm()).as("L1").isEqualTo(term);
+                        assertThat(leader.getTerm())
+                                .as("L1: the term survives the restart")
+                                .isEqualTo(term);
                         assertThat(leader.getLeader().getNodeId()).isEqualTo(1);
                     });
-            assertThat(stub(one)
+            assertThat(stub(node1)
                             .updateLeader(UpdateLeaderRequest.newBuilder()
                                     .setLeaderId(1)
                                     .setIncarnation(11)
                                     .setTerm(6)
                                     .build())
                             .getStatus())
-                    .as("L1")
+                    .as("L1: a report with an older term fails")
                     .isEqualTo("failed");
-            assertThat(register(three, 3, 33).getIsBootstrap()).as("B2").isFalse();
+            assertThat(register(node3, 3, 33).getIsBootstrap())
+                    .as("B2: no second bootstrap grant is issued")
+                    .isFalse();
             long revision =
-                    stub(one).getStats(GetStatsRequest.getDefaultInstance()).getRevision();
-            Follower resumed = new Follower(one.channel(), watcher, Integer.MAX_VALUE);
+                    stub(node1).getStats(GetStatsRequest.getDefaultInstance()).getRevision();
+            TestWatchClient resumed = new TestWatchClient(node1.channel(), watcher, Integer.MAX_VALUE);
             await().until(() -> watcher.revision() >= revision);
-            resumed.cut();
-            assertThat(watcher.resyncs()).as("W1").isZero();
-            assertThat(watcher.snapshots()).as("W1").isEqualTo(1);
+            resumed.cancel();
+            assertThat(watcher.resyncs()).as("W1: the watcher needs no resync").isZero();
+            assertThat(watcher.snapshots())
+                    .as("W1: the watcher receives only its initial snapshot")
+                    .isEqualTo(1);
         }
     }
 
@@ -160,7 +181,7 @@ class RestartIT {
     }
 
     @Test
-    void onShutdown_whatIsInHandIsCommitted_andClientsComeBackByThemselves() throws Exception {
+    void onShutdown_pendingChangesAreCommitted_andClientsReconnectAutomatically() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, "--heartbeat-interval=1s")) {
             NodeCredentials credentials = NodeCredentials.fromDirectory(
                     gateway.certs().namespace("alpha").nodeDirectory(1));
@@ -175,17 +196,18 @@ class RestartIT {
                         watch.view().map(view -> view.leader().term()).orElse(0L) == 3);
                 long incarnation = incarnationOfNode1(gateway);
                 gateway.shutDown();
-                try (InProcessGateway again = GatewayBuilder.in(dir)
+                try (InProcessGateway restarted = GatewayBuilder.in(dir)
                         .port(gateway.port())
                         .options("--heartbeat-interval=1s")
                         .start()) {
-                    long revision = watch.view().orElseThrow().at().number();
-                    try (MemberChannel two = node(again, 2)) {
-                        register(two, 2, 22);
+                    long revision = watch.view().orElseThrow().revision().number();
+                    try (MemberChannel node2 = node(restarted, 2)) {
+                        register(node2, 2, 22);
                         await().until(() -> watch.view().orElseThrow().nodes().containsKey(2));
-                        assertThat(watch.view().orElseThrow().at().number()).isGreaterThan(revision);
-                        assertThat(incarnationOfNode1(again))
-                                .as("the same session, not registered anew")
+                        assertThat(watch.view().orElseThrow().revision().number())
+                                .isGreaterThan(revision);
+                        assertThat(incarnationOfNode1(restarted))
+                                .as("the session continues without registering again")
                                 .isEqualTo(incarnation);
                     }
                 }

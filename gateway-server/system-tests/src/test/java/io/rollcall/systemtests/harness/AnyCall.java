@@ -7,7 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.rollcall.systemtests.harness.ServedMethods.Served;
+import io.rollcall.systemtests.harness.ServedMethods.ServedMethod;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,9 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * One call of any method, and all that came back: answers and refusal, as text in which something can be looked for.
- */
+/** A call to an arbitrary gRPC method. It collects the replies, status and trailers as text that tests can search. */
 public final class AnyCall extends ClientCall.Listener<byte[]> {
     public static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -39,15 +37,15 @@ public final class AnyCall extends ClientCall.Listener<byte[]> {
     };
 
     private final ClientCall<byte[], byte[]> call;
-    private final StringBuffer heard = new StringBuffer();
-    private final CompletableFuture<Status> end = new CompletableFuture<>();
+    private final StringBuffer received = new StringBuffer();
+    private final CompletableFuture<Status> closed = new CompletableFuture<>();
 
     private AnyCall(ClientCall<byte[], byte[]> call) {
         this.call = call;
     }
 
-    /** Sends one request; a client's stream stays open. */
-    public static AnyCall begin(Channel channel, Served method, Message request) {
+    /** Starts a call and sends one request. If the method is client-streaming, the request stream is left open. */
+    public static AnyCall start(Channel channel, ServedMethod method, Message request) {
         boolean isStreaming = method.descriptor().isClientStreaming();
         MethodDescriptor.MethodType type = method.isStream()
                 ? isStreaming
@@ -71,39 +69,42 @@ public final class AnyCall extends ClientCall.Listener<byte[]> {
 
     @Override
     public void onMessage(byte[] message) {
-        heard.append(new String(message, StandardCharsets.ISO_8859_1)).append('\n');
+        received.append(new String(message, StandardCharsets.ISO_8859_1)).append('\n');
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        heard.append(status).append(trailers);
+        received.append(status).append(trailers);
         for (String key : trailers.keys()) {
             if (key.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
                 byte[] value = trailers.get(Metadata.Key.of(key, Metadata.BINARY_BYTE_MARSHALLER));
-                heard.append(new String(value, StandardCharsets.ISO_8859_1));
+                received.append(new String(value, StandardCharsets.ISO_8859_1));
             }
         }
-        end.complete(status);
+        closed.complete(status);
     }
 
-    /** Returns what has been received so far. It is empty until the first reply arrives or the call closes. */
+    /** Returns the text received so far, which is empty until the first reply arrives or the call closes. */
     public String received() {
-        return heard.toString();
+        return received.toString();
     }
 
-    /** Waits for the end. */
+    /** Waits until the call closes, and returns its status code. */
     public Status.Code code() throws Exception {
-        return end.get().getCode();
+        return closed.get().getCode();
     }
 
-    /** Listens for a while, then ends what has not ended, and gives what came meanwhile. */
-    public String listen(Duration time) throws Exception {
+    /**
+     * Waits up to the given time for the call to close, cancels it if it is still open, and returns everything
+     * received.
+     */
+    public String collectFor(Duration time) throws Exception {
         try {
-            var unused = end.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = closed.get(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            call.cancel("heard enough", null);
-            var unused = end.get();
+            call.cancel("the test stopped waiting", null);
+            var unused = closed.get();
         }
-        return heard.toString();
+        return received.toString();
     }
 }

@@ -18,7 +18,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** The audit log in a gateway's directory, as it stands in the files, whether the gateway runs or not. */
+/**
+ * Reads the audit log directly from the files in a gateway's data directory. The gateway may be running or stopped.
+ *
+ * <p>The gateway archives each rotated log file by splitting its lines into per-namespace files, called archive files.
+ */
 public final class AuditLines {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -32,20 +36,25 @@ public final class AuditLines {
         return directory;
     }
 
-    /** Those that are not sorted yet, in the order of their numbers. */
+    /** Returns the audit log files that have not yet been split into per-namespace archive files, oldest first. */
     public List<Path> files() {
         return jsonl(directory);
     }
 
-    /** The files with the sorted lines of a namespace, or of the gateway, in the order of their numbers. */
-    public List<Path> kept(String record) {
-        return jsonl(directory.resolve("kept").resolve(record));
+    /**
+     * Returns the files in the given archive, oldest first. An archive is a directory of older audit lines. Each
+     * namespace has an archive, and there is another for events that concern the gateway itself.
+     *
+     * @param archive the name of the archive's directory
+     */
+    public List<Path> archiveFiles(String archive) {
+        return jsonl(directory.resolve("kept").resolve(archive));
     }
 
-    private List<Path> everything() {
+    private List<Path> allFiles() {
         List<Path> all = new ArrayList<>(files());
-        for (Path record : entries(directory.resolve("kept"))) {
-            all.addAll(jsonl(record));
+        for (Path archive : entries(directory.resolve("kept"))) {
+            all.addAll(jsonl(archive));
         }
         return all;
     }
@@ -68,22 +77,28 @@ public final class AuditLines {
         }
     }
 
-    /** Everything in the files, the line that is being written included; some twice, while a file is being sorted. */
+    /**
+     * Returns the concatenated content of all audit files. The result may include a partially written line. Lines may
+     * also appear twice while the gateway is splitting a rotated file into archive files.
+     */
     public String text() {
         return String.join("", texts());
     }
 
-    /** The same file by file, so that nothing stands behind a line that is being written. */
+    /**
+     * Returns one string for each audit file. The files are kept separate so that a partially written last line is not
+     * joined to the first line of the next file.
+     */
     private List<String> texts() {
         while (true) {
             List<String> texts = new ArrayList<>();
             try {
-                for (Path file : everything()) {
+                for (Path file : allFiles()) {
                     texts.add(CompressedText.read(file));
                 }
                 return texts;
             } catch (NoSuchFileException e) {
-                // It has just been sorted, or deleted; its lines are elsewhere now.
+                // The file was just archived or deleted, so list the files again.
                 assertThat(directory).isDirectory();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -91,7 +106,7 @@ public final class AuditLines {
         }
     }
 
-    /** The finished lines, each once, in the order of their numbers. */
+    /** Returns all complete lines in sequence order, without duplicates. */
     public List<JsonNode> all() {
         SortedMap<Long, JsonNode> lines = new TreeMap<>();
         List<String> written = texts().stream()
@@ -100,9 +115,9 @@ public final class AuditLines {
         for (String line : written) {
             if (line.endsWith("\n")) {
                 try {
-                    JsonNode read = JSON.readTree(line);
-                    if (read.has("seq")) {
-                        lines.put(read.get("seq").asLong(), read);
+                    JsonNode parsed = JSON.readTree(line);
+                    if (parsed.has("seq")) {
+                        lines.put(parsed.get("seq").asLong(), parsed);
                     }
                 } catch (IOException e) {
                     throw new UncheckedIOException("not JSON: " + line, e);
@@ -116,17 +131,20 @@ public final class AuditLines {
         return of(event, line -> true);
     }
 
-    public List<JsonNode> of(String event, Predicate<JsonNode> which) {
+    public List<JsonNode> of(String event, Predicate<JsonNode> filter) {
         return all().stream()
                 .filter(line -> line.path("event").asText().equals(event))
-                .filter(which)
+                .filter(filter)
                 .toList();
     }
 
-    /** Waits for such a line, and gives the first: what nobody waits for is written a moment later. */
-    public JsonNode await(String event, Predicate<JsonNode> which) {
-        return Awaitility.await("a line of " + event)
-                .until(() -> of(event, which), found -> !found.isEmpty())
+    /**
+     * Waits for a matching audit line and returns the first match. Waiting is necessary because the gateway writes some
+     * lines asynchronously, possibly after it has replied.
+     */
+    public JsonNode await(String event, Predicate<JsonNode> filter) {
+        return Awaitility.await("an audit line for the event " + event)
+                .until(() -> of(event, filter), found -> !found.isEmpty())
                 .get(0);
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/** A process that a test started, and what it printed. Ended, by its own pid, when closed. */
+/** A process started by a test, with its captured output. Closing this object kills the process. */
 public final class ChildProcess implements AutoCloseable {
     private final Process process;
     private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -19,40 +19,40 @@ public final class ChildProcess implements AutoCloseable {
 
     private ChildProcess(Process process) {
         this.process = process;
-        reader = new Thread(this::readOn, "output of " + process.pid());
+        reader = new Thread(this::readOutput, "output of " + process.pid());
         reader.setDaemon(true);
         reader.start();
     }
 
-    /** Starts {@code main} with a class path as {@code java -cp} takes it. */
+    /** Starts a JVM that runs {@code main}. The class path has the format of {@code java -cp}. */
     public static ChildProcess java(String classPath, String main, List<String> arguments) {
         return java(List.of(), classPath, main, arguments, Map.of());
     }
 
     /**
-     * As {@link #java(String, String, List)}.
+     * Like {@link #java(String, String, List)}, with a wrapper command and environment variables.
      *
-     * @param before a command that starts the JVM; empty: none
-     * @param environment what is added to it
+     * @param wrapper a command that launches the JVM, or an empty list to launch the JVM directly
+     * @param environment variables to add to the inherited environment
      */
     public static ChildProcess java(
-            List<String> before,
+            List<String> wrapper,
             String classPath,
             String main,
             List<String> arguments,
             Map<String, String> environment) {
-        return java(before, List.of("-XX:+ExitOnOutOfMemoryError"), classPath, main, arguments, environment);
+        return java(wrapper, List.of("-XX:+ExitOnOutOfMemoryError"), classPath, main, arguments, environment);
     }
 
-    /** As {@link #java(List, String, String, List, Map)}, with these options of the JVM beside the usual ones. */
+    /** Like {@link #java(List, String, String, List, Map)}, with additional JVM options. */
     public static ChildProcess java(
-            List<String> before,
-            List<String> jvm,
+            List<String> wrapper,
+            List<String> jvmOptions,
             String classPath,
             String main,
             List<String> arguments,
             Map<String, String> environment) {
-        List<String> command = new ArrayList<>(before);
+        List<String> command = new ArrayList<>(wrapper);
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -60,7 +60,7 @@ public final class ChildProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Dsun.misc.unsafe.memory.access=allow"));
-        command.addAll(jvm);
+        command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath, main));
         command.addAll(arguments);
         try {
@@ -70,36 +70,37 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Starts any program. */
+    /** Starts an arbitrary command, with additional environment variables. */
     public static ChildProcess command(List<String> command, Map<String, String> environment) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         return new ChildProcess(builder.start());
     }
 
-    private void readOn() {
+    private void readOutput() {
         try (BufferedReader reader = process.inputReader()) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 lines.add(line);
                 System.out.println("[" + process.pid() + "] " + line); // Surefire writes this to the test's log.
             }
         } catch (IOException e) {
-            lines.add("(output ended: " + e.getMessage() + ")");
+            lines.add("(cannot read further output: " + e.getMessage() + ")");
         }
     }
 
-    /** Waits until it printed a line that begins so, and gives that line. */
-    public String awaitLine(String beginning) {
-        Awaitility.await("a line beginning '" + beginning + "'")
-                // Its last words may be read after its end: the reader's end comes behind them.
-                .failFast("the process ended; it printed: " + lines, () -> !reader.isAlive() && find(beginning) == null)
-                .until(() -> find(beginning) != null);
-        return find(beginning);
+    /** Waits until the process prints a line with the given prefix, and returns that line. */
+    public String awaitLine(String prefix) {
+        Awaitility.await("a line starting with '" + prefix + "'")
+                // Give up only when the output reader thread has finished. The process may exit before its last lines
+                // have been read.
+                .failFast("the process exited; its output: " + lines, () -> !reader.isAlive() && find(prefix) == null)
+                .until(() -> find(prefix) != null);
+        return find(prefix);
     }
 
-    private String find(String beginning) {
+    private String find(String prefix) {
         return lines.stream()
-                .filter(line -> line.startsWith(beginning))
+                .filter(line -> line.startsWith(prefix))
                 .findFirst()
                 .orElse(null);
     }
@@ -116,24 +117,25 @@ public final class ChildProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Tells it to end (SIGTERM) and waits. Returns its exit code. */
+    /** Sends SIGTERM, waits until the process exits, and returns its exit code. */
     public int terminate() throws IOException, InterruptedException {
-        signal("-TERM"); // destroy() would also close the pipe, and its last words would be lost
+        // Do not use Process.destroy(), which also closes the output pipe and would lose the last lines.
+        signal("-TERM");
         return exitCode();
     }
 
-    /** Stops it (SIGSTOP) until {@link #resume}. */
-    public void stop() throws IOException, InterruptedException {
+    /** Pauses the process (SIGSTOP) until {@link #resume} is called. */
+    public void pause() throws IOException, InterruptedException {
         signal("-STOP");
     }
 
-    /** Lets it go on (SIGCONT). */
+    /** Resumes a paused process (SIGCONT). */
     public void resume() throws IOException, InterruptedException {
         signal("-CONT");
     }
 
-    /** Tells it to read its files again (SIGHUP). */
-    public void hangUp() throws IOException, InterruptedException {
+    /** Sends SIGHUP, which makes a gateway reload its files. */
+    public void sendSighup() throws IOException, InterruptedException {
         signal("-HUP");
     }
 
@@ -143,11 +145,11 @@ public final class ChildProcess implements AutoCloseable {
                 .start()
                 .waitFor();
         if (exit != 0) {
-            throw new AssertionError("kill " + signal + " " + process.pid() + " ended with " + exit);
+            throw new AssertionError("kill " + signal + " " + process.pid() + " exited with code " + exit);
         }
     }
 
-    /** Ends it without warning (SIGKILL). */
+    /** Kills the process (SIGKILL) without waiting for it to exit. */
     public void kill() {
         process.destroyForcibly();
     }
@@ -155,13 +157,13 @@ public final class ChildProcess implements AutoCloseable {
     public int exitCode() throws InterruptedException {
         if (!process.waitFor(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new AssertionError("did not end within " + JvmSetup.TIMEOUT + "; it printed: " + lines);
+            throw new AssertionError("the process did not exit within " + JvmSetup.TIMEOUT + "; its output: " + lines);
         }
-        reader.join(JvmSetup.TIMEOUT.toMillis()); // its last words may be on their way
+        reader.join(JvmSetup.TIMEOUT.toMillis()); // Wait until all output has been read.
         return process.exitValue();
     }
 
-    /** Ends it, and waits until it holds nothing any more. */
+    /** Kills the process and waits until it has exited and released its ports and files. */
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

@@ -24,68 +24,76 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The console's forms, as a browser sends them, without one. */
+/** An HTTP client that loads console pages and submits their forms as a browser would. */
 public final class ConsoleHttp {
     private static final Pattern CSRF = Pattern.compile("name=\"csrf\" value=\"([^\"]+)\"");
     private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
     private static final String COOKIE = "__Host-rollcall=";
 
-    /** What the first administrator chooses in place of the one-time password. */
+    /** The password that {@link #signIn} chooses when it has to replace a one-time password. */
     public static final String PASSWORD = "the administrator's own";
 
     private final HttpClient http;
-    private final String console;
+    private final String consoleUrl;
     private String cookie = "";
 
     public ConsoleHttp(RunningGateway gateway) throws IOException, GeneralSecurityException {
         http = client(gateway);
-        console = gateway.console();
+        consoleUrl = gateway.consoleUrl();
     }
 
-    /** One that trusts the gateway's own CA and no other. */
+    /** Returns an HTTP client that trusts only the gateway's CA. */
     public static HttpClient client(RunningGateway gateway) throws IOException, GeneralSecurityException {
         return HttpClient.newBuilder()
                 .sslContext(trusting(gateway.certs().dir().resolve("gateway/ca.pem")))
                 .build();
     }
 
-    /** TLS that believes this CA and no other. */
+    /** Returns a TLS context that trusts only the given CA. */
     public static SSLContext trusting(Path ca) throws IOException, GeneralSecurityException {
         return trusting(ca, new KeyManager[0]);
     }
 
-    /** The same, with certificates of the client's own. */
-    public static SSLContext trusting(Path ca, KeyManager[] own) throws IOException, GeneralSecurityException {
+    /**
+     * Returns a TLS context that trusts only the given CA. The client certificate comes from {@code keyManagers}.
+     */
+    public static SSLContext trusting(Path ca, KeyManager[] keyManagers) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         trusted.setCertificateEntry("ca", PemFile.certificates("the CA", ca).get(0));
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(own, trust.getTrustManagers(), null);
+        context.init(keyManagers, trust.getTrustManagers(), null);
         return context;
     }
 
-    /** What a scraper gets that holds the token. */
+    /**
+     * Fetches {@code /metrics} and returns the response body. Authenticates with the bearer token that the gateway
+     * requires from metrics scrapers.
+     */
     public static String scrape(RunningGateway gateway)
             throws IOException, GeneralSecurityException, InterruptedException {
         String token =
                 Files.readString(gateway.dataDir().resolve("metrics-token")).strip();
-        HttpResponse<String> answer = client(gateway)
+        HttpResponse<String> response = client(gateway)
                 .send(
-                        HttpRequest.newBuilder(URI.create(gateway.console() + "/metrics"))
+                        HttpRequest.newBuilder(URI.create(gateway.consoleUrl() + "/metrics"))
                                 .header("Authorization", "Bearer " + token)
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw new AssertionError("no metrics: " + answer.statusCode() + " " + answer.body());
+        if (response.statusCode() != 200) {
+            throw new AssertionError("cannot fetch the metrics: " + response.statusCode() + " " + response.body());
         }
-        return answer.body();
+        return response.body();
     }
 
-    /** What the console shows to a new connection; by a CA that it is to have. */
+    /**
+     * Returns the certificate that the console presents on a new connection. The certificate must have been issued by
+     * the gateway's CA.
+     */
     public static X509Certificate certificate(RunningGateway gateway) throws IOException, GeneralSecurityException {
-        var connection = (HttpsURLConnection) new URL(gateway.console() + "/signin").openConnection();
+        var connection = (HttpsURLConnection) new URL(gateway.consoleUrl() + "/signin").openConnection();
         connection.setSSLSocketFactory(
                 trusting(gateway.certs().dir().resolve("gateway/ca.pem")).getSocketFactory());
         try {
@@ -96,23 +104,26 @@ public final class ConsoleHttp {
         }
     }
 
-    /** A page, once signed in. */
+    /** Returns the body of a page, and fails unless the status is 200. Sign in first. */
     public String page(String path) throws IOException, InterruptedException {
-        HttpResponse<String> answer = send(request(path).GET());
-        if (answer.statusCode() != 200) {
-            throw new AssertionError(path + ": " + answer.statusCode() + " " + answer.body());
+        HttpResponse<String> response = send(request(path).GET());
+        if (response.statusCode() != 200) {
+            throw new AssertionError(path + ": " + response.statusCode() + " " + response.body());
         }
-        return answer.body();
+        return response.body();
     }
 
-    /** Returns the status: 303 for the right password. A one-time password is replaced by {@link #PASSWORD}. */
+    /**
+     * Signs in and returns the HTTP status, which is 303 on success. If the password is a one-time password, this
+     * method also changes it to {@link #PASSWORD}.
+     */
     public int signIn(String user, String password) throws IOException, InterruptedException {
-        HttpResponse<String> answer = post("/signin", Map.of("user", user, "password", password, "next", "/"));
-        boolean isOneTime = answer.headers()
+        HttpResponse<String> response = post("/signin", Map.of("user", user, "password", password, "next", "/"));
+        boolean isOneTime = response.headers()
                 .firstValue("Location")
                 .filter(to -> to.contains("/password"))
                 .isPresent();
-        return isOneTime ? choosePassword() : answer.statusCode();
+        return isOneTime ? choosePassword() : response.statusCode();
     }
 
     private int choosePassword() throws IOException, InterruptedException {
@@ -121,12 +132,12 @@ public final class ConsoleHttp {
         return post("/password", form).statusCode();
     }
 
-    /** The cookie of the session. */
+    /** Returns the session cookie. */
     public String cookie() {
         return cookie;
     }
 
-    /** Goes on with a session that began elsewhere. */
+    /** Sets the session cookie, so that this client continues a session that another client started. */
     public void setCookie(String value) {
         cookie = value;
     }
@@ -137,7 +148,7 @@ public final class ConsoleHttp {
                 .statusCode();
     }
 
-    /** Sends a request of this session, as a browser does, and returns the status with whatever the answer has. */
+    /** Sends a GET request with the session cookie. Returns the response, even if it has an error status. */
     public <T> HttpResponse<T> get(String path, HttpResponse.BodyHandler<T> body, String... headers)
             throws IOException, InterruptedException {
         return http.send(request(path).headers(headers).GET().build(), body);
@@ -147,18 +158,20 @@ public final class ConsoleHttp {
         return post("/signout", Map.of("csrf", csrf("/account"))).statusCode();
     }
 
-    /** Adds an account with a role in one namespace, and returns its one-time password. */
+    /**
+     * Creates an account that has the given role in the given namespace, and returns the account's one-time password.
+     */
     public String addAccount(String user, String role, String namespace) throws IOException, InterruptedException {
         String page = submit("/accounts", Map.of("user", user, "role", role, "scope", "named", "namespaces", namespace))
                 .body();
         Matcher secret = SECRET.matcher(page);
         if (!secret.find()) {
-            throw new AssertionError("no password on " + page);
+            throw new AssertionError("the page contains no one-time password: " + page);
         }
         return secret.group(1);
     }
 
-    /** Sends a form of a signed-in user, and returns the whole answer. */
+    /** Submits a form as the signed-in user, with a CSRF token, and returns the response. */
     public HttpResponse<String> submit(String path, Map<String, String> fields)
             throws IOException, InterruptedException {
         Map<String, String> form = new HashMap<>(fields);
@@ -170,7 +183,7 @@ public final class ConsoleHttp {
         String page = send(request(path).GET()).body();
         Matcher form = CSRF.matcher(page);
         if (!form.find()) {
-            throw new AssertionError("no form on " + page);
+            throw new AssertionError("the page contains no CSRF token: " + page);
         }
         return form.group(1);
     }
@@ -186,15 +199,15 @@ public final class ConsoleHttp {
     }
 
     private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(console + path));
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(consoleUrl + path));
         return cookie.isEmpty() ? request : request.header("Cookie", cookie);
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         response.headers().allValues("Set-Cookie").stream()
-                .filter(set -> set.startsWith(COOKIE))
-                .forEach(set -> cookie = set.substring(0, set.indexOf(';')));
+                .filter(header -> header.startsWith(COOKIE))
+                .forEach(header -> cookie = header.substring(0, header.indexOf(';')));
         return response;
     }
 }

@@ -7,27 +7,30 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 
-/** Asks a gateway whether it is live and ready, as a balancer does; answers such as {@code 200 ok}. */
+/**
+ * Sends liveness and readiness probes to the console, as a load balancer would. Each result is a string that contains
+ * the HTTP status and the response body, such as {@code 200 ok}.
+ */
 public final class ConsoleProbes {
     private final HttpClient http;
-    private final String console;
+    private final String consoleUrl;
 
     public ConsoleProbes(RunningGateway gateway) throws IOException, GeneralSecurityException {
         this.http = ConsoleHttp.client(gateway);
-        this.console = gateway.console();
+        this.consoleUrl = gateway.consoleUrl();
     }
 
     public String live() throws IOException, InterruptedException {
-        return ask("/livez");
+        return probe("/livez");
     }
 
     public String ready() throws IOException, InterruptedException {
-        return ask("/readyz");
+        return probe("/readyz");
     }
 
-    private String ask(String path) throws IOException, InterruptedException {
-        var answer =
-                http.send(HttpRequest.newBuilder(URI.create(console + path)).build(), BodyHandlers.ofString());
-        return answer.statusCode() + " " + answer.body().strip();
+    private String probe(String path) throws IOException, InterruptedException {
+        var response =
+                http.send(HttpRequest.newBuilder(URI.create(consoleUrl + path)).build(), BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body().strip();
     }
 }

@@ -14,13 +14,15 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Describes a gateway with development certificates on free ports. Its files are in {@code dir/certs} and {@code
- * dir/data}, so a second start with the same directory is a restart.
+ * Builds a test gateway that uses development certificates and listens on free ports. The gateway keeps its files in
+ * {@code dir/certs} and {@code dir/data}, so starting a second gateway with the same directory acts as a restart.
  */
 public final class GatewayBuilder {
-    /** Options for tests that call faster than the default quotas allow. */
+    /**
+     * Options that effectively disable rate limits, for tests that send requests faster than the default quotas allow.
+     */
     public static final String[] NO_RATE_LIMITS = {
-        "--quota-changes", "1000000", "--quota-reads", "1000000", "--quota-member-changes", "1000000"
+        "--quota-write-rate", "1000000", "--quota-read-rate", "1000000", "--quota-node-write-rate", "1000000"
     };
 
     private final Path dir;
@@ -36,41 +38,50 @@ public final class GatewayBuilder {
         this.certs = DevCerts.in(dir.resolve("certs"));
     }
 
-    /** Describes a gateway on SQLite, with certificates for alpha:1-5 and beta:1-5. */
+    /**
+     * Returns a builder with these defaults: the gateway uses the SQLite store, and certificates are issued for nodes 1
+     * to 5 of the namespaces "alpha" and "beta".
+     */
     public static GatewayBuilder in(Path dir) {
         return new GatewayBuilder(dir);
     }
 
-    /** Returns whether etcd is the default store, as when {@code scripts/test --all} repeats the tests tagged etcd. */
+    /**
+     * Returns whether this test run uses etcd as the default store. {@code scripts/test --all} runs the tests tagged
+     * {@code etcd} a second time in this mode.
+     */
     public static boolean isEtcdRun() {
         return "etcd".equals(System.getProperty("rollcall.store"));
     }
 
-    /** Issues certificates for these nodes instead. */
+    /** Issues certificates for these nodes instead of the default ones. */
     public GatewayBuilder nodes(List<NodeRange> ranges) {
         nodes = ranges;
         return this;
     }
 
-    /** Uses certificates that exist, such as those of another gateway, and issues none. */
+    /** Uses existing certificates, such as those of another gateway, instead of issuing new ones. */
     public GatewayBuilder certs(DevCerts existing) {
         certs = existing;
         nodes = List.of();
         return this;
     }
 
-    /** Listens for nodes on this port, as after a restart. */
+    /** Sets the port on which the gateway accepts nodes, for example to keep the same port after a restart. */
     public GatewayBuilder port(int port) {
         return options("--port", Integer.toString(port));
     }
 
-    /** Adds options of the gateway. A later option overrides an earlier one. */
+    /** Adds gateway command-line options. A later option overrides an earlier one. */
     public GatewayBuilder options(String... more) {
         options.addAll(List.of(more));
         return this;
     }
 
-    /** Stores the registry in the {@link SharedEtcd}. Gateways with the same certificates form a gateway cluster. */
+    /**
+     * Stores the registry in the {@link SharedEtcd} server. Gateways that are built with the same {@link #certs} share
+     * one registry, and so form a gateway cluster.
+     */
     public GatewayBuilder onEtcd() {
         isOnEtcd = true;
         return this;
@@ -82,28 +93,31 @@ public final class GatewayBuilder {
         return this;
     }
 
-    /** Gives an in-process gateway the clock of an earlier one, so that time can pass before a restart. */
+    /**
+     * Makes an in-process gateway reuse the clock of an earlier gateway, so that a test can advance time between
+     * shutdown and restart.
+     */
     public GatewayBuilder clock(GatewayClock existing) {
         clock = () -> existing;
         return this;
     }
 
-    /** Starts the gateway in this JVM. Throws what the program would print if it cannot start. */
+    /** Starts the gateway in this JVM. Startup errors are thrown instead of printed. */
     public InProcessGateway start() throws IOException {
         return InProcessGateway.start(arguments(), store, clock.get(), certs, dataDir());
     }
 
-    /** Starts the gateway as shipped in a process of its own, and waits until it is ready. */
+    /** Starts the packaged gateway in its own process, and waits until it is ready. */
     public GatewayProcess startProcess() {
         return startProcess(new GatewayJvm());
     }
 
-    /** Starts the gateway in this JVM command, and waits until it is ready. */
+    /** Starts the gateway in its own process with the given JVM command line, and waits until it is ready. */
     public GatewayProcess startProcess(GatewayJvm jvm) {
         return new GatewayProcess(jvm.run(arguments()), certs, dataDir());
     }
 
-    /** Issues the certificates that are missing, and returns the gateway's command-line arguments. */
+    /** Issues any certificates that do not exist yet, and returns the gateway's command-line arguments. */
     public List<String> arguments() {
         if (!nodes.isEmpty()) {
             certs.issue(nodes);

@@ -8,8 +8,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * The wall clock and the monotonic clock of an {@link InProcessGateway}. Both follow the machine's clocks, plus what the
- * test adds. To let leases run out, use {@link InProcessGateway#elapse}. Thread-safe.
+ * The wall clock and the monotonic clock of an {@link InProcessGateway}. Both follow the machine's clocks, plus an
+ * offset that the test controls. To let leases expire, use {@link InProcessGateway#elapse}. Thread-safe.
  */
 public final class GatewayClock extends Clock implements Ticker {
     private long addedNanos;
@@ -18,21 +18,25 @@ public final class GatewayClock extends Clock implements Ticker {
     private Duration wallOffset = Duration.ZERO;
 
     /**
-     * Stops the monotonic clock, so that no lease expires however slowly the test runs. Rate limits do not refill and
-     * cached replies do not age until the test moves the clock. Do not freeze a gateway on etcd: it would stop renewing its lease there.
+     * Stops the monotonic clock, so that no lease expires however slowly the test runs. Until the test advances the
+     * clock, rate limits do not refill and cached replies do not expire. Do not freeze a gateway that uses etcd,
+     * because the gateway would stop renewing its etcd lease.
      */
     public synchronized void freeze() {
         frozenAt = machineNanos();
         isFrozen = true;
     }
 
-    /** Moves both clocks forward in one step. For leases, that is a pause of the gateway (T4). */
+    /**
+     * Moves the wall clock and the monotonic clock forward in one step. The gateway treats a large step as a pause of
+     * its own process, and does not count that time against node leases (T4).
+     */
     public synchronized void jump(Duration time) {
         addedNanos += time.toNanos();
         stepWallClock(time);
     }
 
-    /** Moves only the wall clock, backward if the time is negative. */
+    /** Moves the wall clock by the given duration, which may be negative. The monotonic clock is not affected. */
     public synchronized void stepWallClock(Duration time) {
         wallOffset = wallOffset.plus(time);
     }
@@ -58,6 +62,6 @@ public final class GatewayClock extends Clock implements Ticker {
 
     @Override
     public Clock withZone(ZoneId zone) {
-        throw new AssertionError("the gateway must use only UTC, but asked for " + zone);
+        throw new AssertionError("the gateway must use only UTC, but requested " + zone);
     }
 }

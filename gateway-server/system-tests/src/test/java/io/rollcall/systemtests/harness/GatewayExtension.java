@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Runs one {@link InProcessGateway} for a test class. Each {@link DevNamespace} parameter is a new, empty namespace with
- * credentials for nodes 1 to 5 and an operator.
+ * A JUnit extension that runs one {@link InProcessGateway} for a test class. For each {@link DevNamespace} parameter of
+ * a test method, the extension creates a new, empty namespace with credentials for one operator and for nodes 1 to 5.
  *
  * <pre>
  * &#64;RegisterExtension
@@ -38,7 +38,7 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
         this.configuration = configuration;
     }
 
-    /** Returns an extension whose gateway has these options. */
+    /** Returns an extension that starts its gateway with the given command-line options. */
     public static GatewayExtension with(String... options) {
         return new GatewayExtension(builder -> builder.options(options));
     }
@@ -53,11 +53,14 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
         return gateway;
     }
 
-    /** Adds a namespace with nodes 1 to {@code nodes} to the configuration, and waits until the gateway serves it. */
+    /**
+     * Adds a namespace to the gateway's configuration, and waits until the gateway serves the namespace. The namespace
+     * has credentials for node IDs 1 to {@code nodes}.
+     */
     public DevNamespace newNamespace(int nodes) {
         String name = "test-" + ++namespaces;
         gateway.certs().issue(NodeRange.of(name, 1, nodes));
-        gateway.hangUp();
+        gateway.sendSighup();
         DevNamespace namespace = gateway.certs().namespace(name);
         await("the gateway to serve " + name).until(() -> isServed(namespace));
         return namespace;
@@ -65,7 +68,7 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
 
     private boolean isServed(DevNamespace namespace) throws IOException, InterruptedException {
         try (MemberChannel operator = new MemberChannel(gateway, namespace.operator())) {
-            return Calling.refusal(operator.channel()).isEmpty();
+            return StatsCalls.refusal(operator.channel()).isEmpty();
         }
     }
 

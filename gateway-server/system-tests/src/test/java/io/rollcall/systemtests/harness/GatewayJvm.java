@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The command line of a JVM that runs the packaged gateway or one of its tools. By default, it runs as shipped. */
+/**
+ * Builds the command line of a JVM that runs the packaged gateway or one of its tools. By default, the JVM gets the
+ * same options as in {@code scripts/run}.
+ */
 public final class GatewayJvm {
-    /** The gateway's jars, without the optional xDS server. */
+    /** The class path of the packaged gateway, without the optional xDS server. */
     public static final String CLASS_PATH = Checkout.classPath("gateway-server/core", "rollcall-gateway-server");
 
     private final Map<String, String> environment = new HashMap<>();
@@ -34,7 +37,7 @@ public final class GatewayJvm {
         return this;
     }
 
-    /** Replaces the {@link #shippedOptions}. */
+    /** Uses the given JVM options instead of {@link #shippedOptions}. */
     public GatewayJvm options(List<String> jvmOptions) {
         options = jvmOptions;
         return this;
@@ -50,13 +53,13 @@ public final class GatewayJvm {
         return this;
     }
 
-    /** Runs another main class: a tool of the gateway, or a test's gateway that injects a fault. */
+    /** Runs another main class, such as a gateway tool or a test gateway that injects a fault. */
     public GatewayJvm main(Class<?> mainClass) {
         main = mainClass;
         return this;
     }
 
-    /** Starts the JVM with exactly these arguments, and does not wait. */
+    /** Starts the JVM with the given program arguments, and returns without waiting for it to be ready. */
     public ChildProcess run(List<String> arguments) {
         return ChildProcess.java(
                 wrapper,
@@ -67,7 +70,10 @@ public final class GatewayJvm {
                 environment);
     }
 
-    /** Test classes come last, and only for a main class of the tests, so that the class archive still matches. */
+    /**
+     * Returns the class path. If the main class is a test class, the test classes are appended. They must come last,
+     * because the JVM uses its class data sharing (CDS) archive only if the class path starts with the archived jars.
+     */
     private String fullClassPath() {
         boolean isPackaged = location(main).equals(location(Main.class));
         return isPackaged ? classPath : classPath + ":" + location(main) + ":" + location(Checkout.class);

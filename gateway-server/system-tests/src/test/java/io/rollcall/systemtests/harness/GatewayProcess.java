@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The packaged gateway in a process of its own, for tests in which the process matters. */
+/** Runs the packaged gateway in a separate process. Use it to test signals, crashes, memory limits and exit codes. */
 public final class GatewayProcess extends RunningGateway {
     private final ChildProcess process;
 
-    /** Waits until a process that was just started is ready, and kills it if it never is. */
+    /**
+     * Wraps a newly started gateway process and waits until it prints its "Gateway ready" line. Kills the process if
+     * that line does not appear.
+     */
     public GatewayProcess(ChildProcess process, DevCerts certs, Path dataDir) {
         super(awaitReady(process), certs, dataDir);
         this.process = process;
@@ -41,8 +44,8 @@ public final class GatewayProcess extends RunningGateway {
     }
 
     @Override
-    public void hangUp() throws IOException, InterruptedException {
-        process.hangUp();
+    public void sendSighup() throws IOException, InterruptedException {
+        process.sendSighup();
     }
 
     @Override

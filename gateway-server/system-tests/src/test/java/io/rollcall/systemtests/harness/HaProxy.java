@@ -18,28 +18,31 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A real HAProxy with the configuration of docs/balancer.md. {@code scripts/test} fetches Debian's. */
+/**
+ * Runs a real HAProxy with the configuration from docs/guides/load-balancers.md. {@code scripts/test} downloads
+ * Debian's HAProxy package.
+ */
 public final class HaProxy implements AutoCloseable {
-    private static final Path DOCUMENT = Checkout.path("gateway-server/docs/balancer.md");
+    private static final Path DOCUMENT = Checkout.path("docs/guides/load-balancers.md");
     private static final Pattern CONFIGURATION =
             Pattern.compile("^```haproxy\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
     private final int port = freePort();
     private final ChildProcess process;
 
-    /** @param source the address from which it connects to the gateways */
+    /** Starts HAProxy. Its connections to the gateways use {@code source} as their source IP address. */
     public HaProxy(Path dir, List<RunningGateway> gateways, String source) throws IOException {
         Path file = Files.writeString(dir.resolve("haproxy.cfg"), configuration(gateways, source));
         process = ChildProcess.command(
                 List.of(Tool.HAPROXY.path(), "-db", "-f", file.toString()), Map.of("LD_LIBRARY_PATH", libraries()));
     }
 
-    /** Where nodes connect. */
+    /** Returns the {@code host:port} to which nodes connect. */
     public String target() {
         return "localhost:" + port;
     }
 
-    /** The document's, with the addresses and files of a test. */
+    /** Returns the HAProxy configuration from the guide, changed to use this test's addresses and file paths. */
     private String configuration(List<RunningGateway> gateways, String source) throws IOException {
         Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));
         assertThat(documented.find()).isTrue();
@@ -48,7 +51,7 @@ public final class HaProxy implements AutoCloseable {
                         .formatted(
                                 gateways.indexOf(gateway) + 1,
                                 gateway.target(),
-                                URI.create(gateway.console()).getPort(),
+                                URI.create(gateway.consoleUrl()).getPort(),
                                 source))
                 .collect(Collectors.joining());
         return documented
@@ -67,10 +70,10 @@ public final class HaProxy implements AutoCloseable {
     }
 
     private static String libraries() throws IOException {
-        try (Stream<Path> places =
+        try (Stream<Path> paths =
                 Files.exists(Tool.UNPACKED) ? Files.walk(Tool.UNPACKED.resolve("usr"), 3) : Stream.of()) {
-            return places.map(place -> place.toAbsolutePath().toString())
-                    .filter(place -> place.endsWith("-linux-gnu"))
+            return paths.map(path -> path.toAbsolutePath().toString())
+                    .filter(path -> path.endsWith("-linux-gnu"))
                     .collect(Collectors.joining(File.pathSeparator));
         }
     }

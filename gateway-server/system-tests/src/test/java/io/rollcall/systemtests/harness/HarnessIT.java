@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the parts of the harness that could make other tests pass by mistake. */
+/** Tests the test harness itself, in the areas where a harness bug could make other tests pass by mistake. */
 class HarnessIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = GatewayExtension.with("--node-timeout", "60s");
@@ -17,12 +17,12 @@ class HarnessIT {
     @Test
     void eachNamespaceParameter_isANewNamespace(InProcessGateway gateway, DevNamespace first, DevNamespace second)
             throws Exception {
-        try (MemberChannel one = new MemberChannel(gateway, first.node(1));
-                MemberChannel other = new MemberChannel(gateway, second.node(1))) {
-            NodeCalls.register(one, 1, 11);
+        try (MemberChannel firstNode = new MemberChannel(gateway, first.node(1));
+                MemberChannel otherNode = new MemberChannel(gateway, second.node(1))) {
+            NodeCalls.register(firstNode, 1, 11);
 
-            assertThat(NodeCalls.listed(one)).containsExactly(1);
-            assertThat(NodeCalls.listed(other)).isEmpty();
+            assertThat(NodeCalls.listed(firstNode)).containsExactly(1);
+            assertThat(NodeCalls.listed(otherNode)).isEmpty();
         }
     }
 
@@ -35,22 +35,22 @@ class HarnessIT {
 
             gateway.clock().jump(Duration.ofHours(1));
             gateway.elapse(Duration.ofSeconds(55));
-            assertThat(NodeCalls.beat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(NodeCalls.heartbeat(node, 1, 11).getStatus()).isEqualTo("acknowledged");
 
             gateway.elapse(Duration.ofSeconds(61));
-            assertThat(NodeCalls.beat(node, 1, 11).getStatus()).isEqualTo("not_found");
+            assertThat(NodeCalls.heartbeat(node, 1, 11).getStatus()).isEqualTo("not_found");
         }
     }
 
     @Test
-    void eachGateway_hasItsOwnLog(InProcessGateway other, @TempDir Path dir) throws Exception {
+    void eachGateway_hasItsOwnLog(InProcessGateway otherGateway, @TempDir Path dir) throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir)) {
-            int before = other.log().size();
+            int before = otherGateway.log().size();
 
-            gateway.hangUp();
+            gateway.sendSighup();
 
             gateway.awaitLogged("SIGHUP");
-            assertThat(other.log().stream().skip(before)).noneMatch(line -> line.contains("SIGHUP"));
+            assertThat(otherGateway.log().stream().skip(before)).noneMatch(line -> line.contains("SIGHUP"));
         }
     }
 }

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The real gateway in the test's JVM, with real TLS, sockets and store, and a clock that the test can move. */
+/**
+ * Runs a real gateway inside the test's JVM. TLS, sockets and the store are real, but the test can advance the clock.
+ */
 public final class InProcessGateway extends RunningGateway {
     private final EmbeddedGateway gateway;
     private final GatewayClock clock;
@@ -51,8 +53,11 @@ public final class InProcessGateway extends RunningGateway {
     }
 
     /**
-     * Lets time pass while the gateway runs, and returns when all leases have been checked and the results committed.
-     * The clock moves one sweep at a time, because the gateway does not count a larger jump against leases (T4).
+     * Advances the clock as if the gateway had been running for the given time. Returns once the gateway has checked
+     * all leases and committed the resulting changes.
+     *
+     * <p>The clock advances in small steps, each equal to the interval between the gateway's lease checks. The gateway
+     * would treat a larger jump as a process pause, and would not count that time against leases (T4).
      */
     public void elapse(Duration time) {
         long period = gateway.sweepPeriod().toNanos();
@@ -61,7 +66,9 @@ public final class InProcessGateway extends RunningGateway {
             clock.jump(Duration.ofNanos(Math.min(left, period)));
             gateway.sweepLeases();
         }
-        gateway.sweepLeases(); // The last one was skipped if a periodic sweep was still being committed.
+        // Check the leases once more, in case the last check was skipped. The gateway ignores sweepLeases() while it is
+        // still committing the changes from one of its own periodic checks.
+        gateway.sweepLeases();
     }
 
     @Override
@@ -70,8 +77,8 @@ public final class InProcessGateway extends RunningGateway {
     }
 
     @Override
-    public void hangUp() {
-        gateway.hangUp();
+    public void sendSighup() {
+        gateway.sendSighup();
     }
 
     @Override
@@ -84,7 +91,7 @@ public final class InProcessGateway extends RunningGateway {
         }
     }
 
-    /** Same as {@link #shutDown}: only a {@link GatewayProcess} can be killed. */
+    /** Shuts the gateway down cleanly. Unlike a {@link GatewayProcess}, an in-process gateway cannot be killed. */
     @Override
     public void close() {
         try {

@@ -15,11 +15,11 @@ import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the log of one in-process gateway, in the format that the program prints.
+ * Collects the log of one in-process gateway, in the format that a standalone gateway prints.
  *
- * <p>All gateways of a JVM share the loggers, so an event is attributed by its thread: a thread belongs to the gateway
- * that created it. An event on any other thread goes to every gateway, so that a test which asserts the absence of a
- * line cannot miss it.
+ * <p>All gateways in a JVM share the same loggers, so each log event is attributed to the gateway that created the
+ * logging thread. If no gateway created the thread, the event is added to every gateway's log. Dropping such events
+ * could make an assertion that a line was never logged pass by mistake.
  */
 final class LogCapture implements AutoCloseable {
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -32,17 +32,20 @@ final class LogCapture implements AutoCloseable {
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            if (!event.getLoggerName().startsWith("io.rollcall.client.") && isOfThisGateway()) {
+            if (!event.getLoggerName().startsWith("io.rollcall.client.") && isFromThisGateway()) {
                 add(new String(encoder.encode(event), StandardCharsets.UTF_8));
             }
         }
     };
 
-    /** gRPC logs through java.util.logging, which the program prints too. */
+    /**
+     * Captures gRPC's log records. gRPC uses java.util.logging, and a standalone gateway prints those records along
+     * with its own log.
+     */
     private final Handler grpcHandler = new Handler() {
         @Override
         public void publish(LogRecord record) {
-            if (isOfGrpcServer(record) && isOfThisGateway()) {
+            if (isFromGrpcServer(record) && isFromThisGateway()) {
                 add(new SimpleFormatter().format(record));
             }
         }
@@ -65,7 +68,10 @@ final class LogCapture implements AutoCloseable {
         JAVA_ROOT.addHandler(grpcHandler);
     }
 
-    /** Runs the action so that its log, and that of the threads which it creates, belongs to this gateway. */
+    /**
+     * Runs the action. Log events from the action, and from any threads that it creates, are attributed to this
+     * capture's gateway.
+     */
     <T> T asOwner(Action<T> action) throws IOException {
         OWNER.set(this);
         try {
@@ -75,13 +81,20 @@ final class LogCapture implements AutoCloseable {
         }
     }
 
-    /** The tests' own channels log here too, for example when one is collected before it was closed. */
-    private static boolean isOfGrpcServer(LogRecord record) {
+    /**
+     * Returns false for log records from gRPC client channels, because those channels belong to the tests and not to
+     * the gateway. A channel can log an error when, for example, it is garbage collected without having been closed.
+     */
+    private static boolean isFromGrpcServer(LogRecord record) {
         return !String.valueOf(record.getLoggerName()).matches(".*(Client|Channel).*");
     }
 
-    /** Both logging libraries deliver an event on the thread that logs it. */
-    private boolean isOfThisGateway() {
+    /**
+     * Returns whether log events from the current thread should be attributed to this gateway. Checking the current
+     * thread is sufficient, because Logback and java.util.logging both call their handlers on the thread that logged
+     * the event.
+     */
+    private boolean isFromThisGateway() {
         LogCapture owner = OWNER.get();
         boolean isSharedThread = Thread.currentThread().getName().startsWith("grpc-");
         return owner == this || owner == null || isSharedThread;

@@ -10,7 +10,7 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.HeartbeatRequest;
@@ -24,12 +24,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A registered node that keeps all kinds of streams open on one connection, and another connection with nothing on it;
- * and notes when and how they end.
+ * A registered node with two long-lived connections. One connection carries three streams: a {@code WatchNodes} stream,
+ * a heartbeat stream and a gRPC health watch. The other connection is idle. The client records when and why each stream
+ * and the idle connection close.
  */
 public final class LongLivedClient implements AutoCloseable {
-    /** How a stream or a connection ended. */
-    public record Ending(long atNanos, String reason) {}
+    /** The time at which a stream or connection closed, and the reason. */
+    public record Closure(long atNanos, String reason) {}
 
     private final int node;
     private final MemberChannel channel;
@@ -37,10 +38,10 @@ public final class LongLivedClient implements AutoCloseable {
     private final Stream<WatchNodesResponse> watch = new Stream<>();
     private final Stream<HeartbeatResponse> keepAlive = new Stream<>();
     private final Stream<HealthCheckResponse> health = new Stream<>();
-    private final CompletableFuture<Ending> idleClosed = new CompletableFuture<>();
-    private final StreamObserver<HeartbeatRequest> beats;
+    private final CompletableFuture<Closure> idleClosed = new CompletableFuture<>();
+    private final StreamObserver<HeartbeatRequest> heartbeats;
 
-    public LongLivedClient(RunningGateway gateway, Member member, int node) throws Exception {
+    public LongLivedClient(RunningGateway gateway, DevCredentials member, int node) throws Exception {
         this.node = node;
         channel = new MemberChannel(gateway, member.credential(), member.token());
         idle = new MemberChannel(gateway, member.credential(), member.token());
@@ -52,63 +53,72 @@ public final class LongLivedClient implements AutoCloseable {
                         .build());
         GatewayServiceGrpc.newStub(channel.channel()).watchNodes(WatchNodesRequest.getDefaultInstance(), watch);
         HealthGrpc.newStub(channel.channel()).watch(HealthCheckRequest.getDefaultInstance(), health);
-        beats = GatewayServiceGrpc.newStub(channel.channel()).keepAlive(keepAlive);
+        heartbeats = GatewayServiceGrpc.newStub(channel.channel()).keepAlive(keepAlive);
         watch.awaitMessage();
         health.awaitMessage();
-        beat();
-        ask(idle);
+        sendHeartbeat();
+        getStats(idle);
         idle.channel()
                 .notifyWhenStateChanged(
-                        ConnectivityState.READY, () -> idleClosed.complete(new Ending(System.nanoTime(), "closed")));
+                        ConnectivityState.READY, () -> idleClosed.complete(new Closure(System.nanoTime(), "closed")));
     }
 
-    private void beat() throws InterruptedException {
-        beats.onNext(HeartbeatRequest.newBuilder().setNodeId(node).build());
+    private void sendHeartbeat() throws InterruptedException {
+        heartbeats.onNext(HeartbeatRequest.newBuilder().setNodeId(node).build());
         keepAlive.awaitMessage();
     }
 
-    private static void ask(MemberChannel of) {
-        var unused = GatewayServiceGrpc.newBlockingStub(of.channel())
+    private static void getStats(MemberChannel member) {
+        var unused = GatewayServiceGrpc.newBlockingStub(member.channel())
                 .withDeadlineAfter(JvmSetup.TIMEOUT)
                 .getStats(GetStatsRequest.getDefaultInstance());
     }
 
-    /** Calls on the connection with the streams. @return empty: it went through; else how it was refused */
-    public String callRefused() {
+    /**
+     * Calls {@code GetStats} on the connection that this client uses for its streams. Returns an empty string if the
+     * call succeeds, or the status code and error reason if the gateway refuses the call.
+     */
+    public String callRefusal() {
         try {
-            ask(channel);
+            getStats(channel);
             return "";
         } catch (StatusRuntimeException e) {
             return reason(e);
         }
     }
 
-    /** What ends when credentials are withdrawn: three streams, and a connection where nothing happens. */
-    public List<CompletableFuture<Ending>> endings() {
-        return List.of(watch.ending, keepAlive.ending, health.ending, idleClosed);
+    /**
+     * Returns four futures: one for each of the three streams, and one for the idle connection. Each future completes
+     * when its stream or connection closes. Revoking the node's certificate must close all four.
+     */
+    public List<CompletableFuture<Closure>> closures() {
+        return List.of(watch.closure, keepAlive.closure, health.closure, idleClosed);
     }
 
-    public List<CompletableFuture<Ending>> streamEndings() {
-        return List.of(watch.ending, keepAlive.ending, health.ending);
+    public List<CompletableFuture<Closure>> streamClosures() {
+        return List.of(watch.closure, keepAlive.closure, health.closure);
     }
 
-    /** Those that a token let in. */
-    public List<CompletableFuture<Ending>> tokenStreamEndings() {
-        return List.of(watch.ending, keepAlive.ending);
+    /**
+     * Returns futures that complete when the {@code WatchNodes} stream and the heartbeat stream close. Unlike the gRPC
+     * health watch, these two streams require a token.
+     */
+    public List<CompletableFuture<Closure>> tokenStreamClosures() {
+        return List.of(watch.closure, keepAlive.closure);
     }
 
-    /** Nothing has ended, and the same streams still do what they are for. */
-    public void assertUndisturbed() throws InterruptedException {
-        for (CompletableFuture<Ending> ending : endings()) {
-            if (ending.isDone()) {
-                throw new AssertionError("node " + node + " was disturbed: " + ending.join());
+    /** Asserts that no stream or connection has closed, and that heartbeats and calls still succeed. */
+    public void assertStillConnected() throws InterruptedException {
+        for (CompletableFuture<Closure> closure : closures()) {
+            if (closure.isDone()) {
+                throw new AssertionError("a stream or connection of node " + node + " closed: " + closure.join());
             }
         }
-        beat();
-        ask(channel);
+        sendHeartbeat();
+        getStats(channel);
     }
 
-    /** The code, and what the gateway gives as its stable reason. */
+    /** Returns the status code, followed by the {@code ErrorInfo} reason if there is one. */
     public static String reason(Throwable refused) {
         com.google.rpc.Status status = StatusProto.fromThrowable(refused);
         String reason = Status.fromThrowable(refused).getCode().toString();
@@ -130,11 +140,11 @@ public final class LongLivedClient implements AutoCloseable {
 
     private static final class Stream<M> implements StreamObserver<M> {
         private final Semaphore messages = new Semaphore(0);
-        private final CompletableFuture<Ending> ending = new CompletableFuture<>();
+        private final CompletableFuture<Closure> closure = new CompletableFuture<>();
 
         void awaitMessage() throws InterruptedException {
             if (!messages.tryAcquire(30, TimeUnit.SECONDS)) {
-                throw new AssertionError("no message; ended: " + ending);
+                throw new AssertionError("no message arrived within 30 s; stream closure: " + closure);
             }
         }
 
@@ -144,8 +154,8 @@ public final class LongLivedClient implements AutoCloseable {
         }
 
         @Override
-        public void onError(Throwable end) {
-            ending.complete(new Ending(System.nanoTime(), reason(end)));
+        public void onError(Throwable error) {
+            closure.complete(new Closure(System.nanoTime(), reason(error)));
         }
 
         @Override

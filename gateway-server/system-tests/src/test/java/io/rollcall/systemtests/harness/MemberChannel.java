@@ -9,8 +9,8 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.devcerts.Credential;
-import io.rollcall.devcerts.Member;
-import io.rollcall.server.testing.ShownChain;
+import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.server.testing.FixedChainKeyManager;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetNodesRequest;
 import java.io.ByteArrayInputStream;
@@ -20,22 +20,25 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A bare gRPC channel with a certificate and a token of the test's choosing, right or wrong. */
+/**
+ * A plain gRPC channel to the gateway. The test chooses the client certificate and the token, and either may be
+ * invalid.
+ */
 public final class MemberChannel implements AutoCloseable {
     private final ManagedChannel channel;
 
-    /** Connects with the member's own certificate and token. */
-    public MemberChannel(RunningGateway gateway, Member member) throws IOException {
-        this(gateway, member.credential(), member.token());
+    /** Connects with the certificate and token of the given node or operator. */
+    public MemberChannel(RunningGateway gateway, DevCredentials credentials) throws IOException {
+        this(gateway, credentials.credential(), credentials.token());
     }
 
-    /** @param token null: none is sent */
+    /** Connects with the given certificate and token. If either is null, it is not sent. */
     public MemberChannel(RunningGateway gateway, @Nullable Credential credential, @Nullable String token)
             throws IOException {
         this(gateway, credential, token, Map.of());
     }
 
-    /** @param serviceConfig such as gRPC's own retries need; empty: none */
+    /** Connects with a gRPC service config, for example to enable built-in retries. The config may be empty. */
     public MemberChannel(
             RunningGateway gateway,
             @Nullable Credential credential,
@@ -45,7 +48,7 @@ public final class MemberChannel implements AutoCloseable {
         this(gateway.target(), gateway, credential, token, serviceConfig);
     }
 
-    /** @param target an address that leads to the gateway */
+    /** Connects to {@code target}, such as a relay or load balancer in front of the gateway. */
     public MemberChannel(
             String target,
             RunningGateway gateway,
@@ -57,7 +60,8 @@ public final class MemberChannel implements AutoCloseable {
                 .trustManager(gateway.certs().dir().resolve("gateway/ca.pem").toFile());
         if (credential != null) {
             tls.keyManager(pem(credential.certificatePem()), pem(credential.keyPem()))
-                    .keyStoreType("JKS"); // PKCS12 takes 10,000 rounds
+                    // Use JKS because it is faster than PKCS12, which runs 10,000 hash iterations to protect the key.
+                    .keyStoreType("JKS");
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target).sslContext(tls.build());
         if (token != null) {
@@ -66,9 +70,12 @@ public final class MemberChannel implements AutoCloseable {
         channel = builder.defaultServiceConfig(serviceConfig).build();
     }
 
-    /** With certificates that need not belong together, and no token. */
-    public MemberChannel(RunningGateway gateway, ShownChain shown, String protocol) throws IOException {
-        var tls = GrpcSslContexts.configure(SslContextBuilder.forClient().keyManager(shown), SslProvider.JDK)
+    /**
+     * Connects without a token, and presents the certificates from {@code keyManager} even if they do not form a valid
+     * chain.
+     */
+    public MemberChannel(RunningGateway gateway, FixedChainKeyManager keyManager, String protocol) throws IOException {
+        var tls = GrpcSslContexts.configure(SslContextBuilder.forClient().keyManager(keyManager), SslProvider.JDK)
                 .protocols(protocol)
                 .trustManager(gateway.certs().dir().resolve("gateway/ca.pem").toFile());
         channel = NettyChannelBuilder.forTarget(gateway.target())
@@ -87,8 +94,8 @@ public final class MemberChannel implements AutoCloseable {
     }
 
     /**
-     * Makes a first call, and returns this. The first handshakes and tokens of a cold JVM take seconds on a slow machine, so
-     * tests with short leases call it before a lease begins.
+     * Makes a first call to establish the connection, and returns this channel. In a cold JVM on a slow machine, the
+     * first handshakes and token checks take seconds, so tests with short leases call this before registering.
      */
     public MemberChannel connected() {
         var unused = GatewayServiceGrpc.newBlockingStub(channel).getNodes(GetNodesRequest.getDefaultInstance());

@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A node with the Java client, and what it was told. */
+/**
+ * A test node that uses the Java client, and records its registrations and any heartbeats that were not acknowledged.
+ */
 public final class MemberNode implements SessionListener, AutoCloseable {
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private final List<String> lost = new CopyOnWriteArrayList<>();
@@ -52,10 +54,10 @@ public final class MemberNode implements SessionListener, AutoCloseable {
     }
 
     @Override
-    public void heartbeatLost(GatewayException why) {
-        lost.add(String.valueOf(why.getMessage()));
-        if (!why.code().equals("DEADLINE_EXCEEDED")) {
-            failed.add(String.valueOf(why.getMessage()));
+    public void heartbeatLost(GatewayException cause) {
+        lost.add(String.valueOf(cause.getMessage()));
+        if (!cause.code().equals("DEADLINE_EXCEEDED")) {
+            failed.add(String.valueOf(cause.getMessage()));
         }
     }
 
@@ -67,57 +69,66 @@ public final class MemberNode implements SessionListener, AutoCloseable {
         return session;
     }
 
-    /** Returns all of them, the first one too. */
+    /** Returns all registrations of this node, including the initial one. */
     public List<Registration> registrations() {
         return registrations;
     }
 
-    /** Returns why, for each heartbeat that was not acknowledged. */
+    /** Returns the error message of each heartbeat that was not acknowledged. */
     public List<String> lostHeartbeats() {
         return lost;
     }
 
-    /** Returns the {@link #lostHeartbeats} other than timeouts, which a stalled machine can cause at any time. */
+    /**
+     * Returns the error messages of unacknowledged heartbeats, excluding timeouts. Timeouts are excluded because a slow
+     * test machine can cause them at any time.
+     */
     public List<String> failedHeartbeats() {
         return failed;
     }
 
-    /** Waits for two heartbeat intervals at most, which is what an outage may cost after its end. */
-    public Duration awaitMember(GatewayClient witness) {
+    /**
+     * Waits until the gateway receives this node's next heartbeat, and returns the time waited. Fails after two
+     * heartbeat intervals, which is the longest that a client may take to recover from an outage.
+     */
+    public Duration awaitRecovery(GatewayClient observer) {
         return awaitHeartbeat(
-                witness, session.registration().heartbeatInterval().multipliedBy(2));
+                observer, session.registration().heartbeatInterval().multipliedBy(2));
     }
 
-    /** Waits for the next heartbeat. */
-    public void awaitHeartbeat(GatewayClient witness) {
-        awaitHeartbeat(witness, Duration.ofSeconds(30));
+    /** Waits up to 30 seconds until the gateway receives this node's next heartbeat. */
+    public void awaitHeartbeat(GatewayClient observer) {
+        awaitHeartbeat(observer, Duration.ofSeconds(30));
     }
 
     /**
-     * Waits until the gateway that decides has heard from each of them after this moment, and none has to register anew.
+     * Waits until the gateway that owns the namespace has received a new heartbeat from each node, and asserts that no
+     * node had to register again.
      *
-     * @param credit for how long it may say so after a takeover without having heard them
+     * @param credit the extra lease time that a gateway grants to nodes when it takes over their namespace. The
+     *     extension can put a node's last-seen time in the future, so this method waits for a last-seen time later than
+     *     now plus {@code credit}.
      */
-    public static void awaitHeartbeats(List<MemberNode> members, RunningGateway deciding, Duration credit) {
+    public static void awaitHeartbeats(List<MemberNode> members, RunningGateway owner, Duration credit) {
         Instant now = Instant.now().plus(credit);
-        try (GatewayClient witness = GatewayClient.builder()
-                .target(deciding.target())
+        try (GatewayClient observer = GatewayClient.builder()
+                .target(owner.target())
                 .credentials(NodeCredentials.fromDirectory(members.get(0).credentials))
                 .build()) {
-            awaitHeartbeats(members, witness, now);
+            awaitHeartbeats(members, observer, now);
         }
         assertThat(members).allSatisfy(member -> assertThat(member.registrations)
-                .as("it did not register anew")
+                .as("the node did not have to register again")
                 .hasSize(1));
     }
 
-    private static void awaitHeartbeats(List<MemberNode> members, GatewayClient witness, Instant now) {
-        await("a heartbeat of each node")
+    private static void awaitHeartbeats(List<MemberNode> members, GatewayClient observer, Instant now) {
+        await("a heartbeat from each node")
                 .atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptionsInstanceOf(GatewayException.class)
                 .until(() -> {
-                    List<Node> nodes = witness.nodes().nodes();
+                    List<Node> nodes = observer.nodes().nodes();
                     return nodes.size() == members.size()
                             && nodes.stream()
                                     .allMatch(node -> node.status() == NodeStatus.ACTIVE
@@ -125,20 +136,23 @@ public final class MemberNode implements SessionListener, AutoCloseable {
                 });
     }
 
-    /** Until the gateway has heard from the node after this moment; it may say so half a second later. */
-    private Duration awaitHeartbeat(GatewayClient witness, Duration atMost) {
+    /**
+     * Waits until the gateway has received a new heartbeat from this node, and returns the time waited. A heartbeat may
+     * take up to half a second to show up in the node list that {@code observer} reads.
+     */
+    private Duration awaitHeartbeat(GatewayClient observer, Duration atMost) {
         Instant now = Instant.now();
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         await("a heartbeat")
                 .atMost(atMost)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(GatewayException.class)
                 .until(() -> session.state() == SessionState.REGISTERED
-                        && witness.nodes()
+                        && observer.nodes()
                                 .find(session.nodeId())
                                 .filter(node -> node.lastSeen().isAfter(now))
                                 .isPresent());
-        return Duration.ofNanos(System.nanoTime() - began);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;
@@ -14,19 +14,22 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** The calls of a node. Each has a deadline that only detects a hang. */
+/** Helpers for the calls that a node makes. Each call has a long deadline that only serves to detect a hang. */
 public final class NodeCalls {
     private NodeCalls() {}
 
     public static MemberChannel node(RunningGateway gateway, int node) throws IOException {
-        Member member = gateway.certs().namespace("alpha").node(node);
-        return new MemberChannel(gateway, member.credential(), member.token());
+        DevCredentials credentials = gateway.certs().namespace("alpha").node(node);
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
-    /** @param target an address that leads to the gateway */
-    public static MemberChannel nodeBy(String target, RunningGateway gateway, int node) throws IOException {
-        Member member = gateway.certs().namespace("alpha").node(node);
-        return new MemberChannel(target, gateway, member.credential(), member.token(), Map.of());
+    /**
+     * Connects as a node of the namespace "alpha". {@code target} is the address to connect to, such as that of a proxy
+     * or load balancer in front of the gateway.
+     */
+    public static MemberChannel nodeVia(String target, RunningGateway gateway, int node) throws IOException {
+        DevCredentials credentials = gateway.certs().namespace("alpha").node(node);
+        return new MemberChannel(target, gateway, credentials.credential(), credentials.token(), Map.of());
     }
 
     public static GatewayServiceBlockingStub stub(MemberChannel channel) {
@@ -43,7 +46,7 @@ public final class NodeCalls {
                         .build());
     }
 
-    public static HeartbeatResponse beat(MemberChannel channel, int node, long incarnation) {
+    public static HeartbeatResponse heartbeat(MemberChannel channel, int node, long incarnation) {
         return stub(channel)
                 .heartbeat(HeartbeatRequest.newBuilder()
                         .setNodeId(node)
@@ -51,7 +54,7 @@ public final class NodeCalls {
                         .build());
     }
 
-    public static void lead(MemberChannel channel, int node, long incarnation, long term) {
+    public static void reportLeader(MemberChannel channel, int node, long incarnation, long term) {
         var unused = stub(channel)
                 .updateLeader(UpdateLeaderRequest.newBuilder()
                         .setLeaderId(node)
@@ -60,7 +63,7 @@ public final class NodeCalls {
                         .build());
     }
 
-    /** The ids of the nodes that are listed. */
+    /** Returns the IDs of the nodes that {@code GetNodes} lists. */
     public static List<Integer> listed(MemberChannel channel) {
         return stub(channel).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
                 .map(NodeInfo::getNodeId)

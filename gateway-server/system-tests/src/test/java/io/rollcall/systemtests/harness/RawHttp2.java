@@ -7,7 +7,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.EmptyHttp2Headers;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -34,7 +34,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * HTTP/2 written byte by byte (RFC 9113), over TLS with a member's certificate: for frames that no client would send.
+ * A minimal HTTP/2 client (RFC 9113) over TLS that writes raw bytes, so that tests can send frames that no real client
+ * would send.
  */
 public final class RawHttp2 implements AutoCloseable {
     public static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -51,28 +52,27 @@ public final class RawHttp2 implements AutoCloseable {
     public static final int END_HEADERS = 4;
     public static final int ACK = 1;
 
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int READ_TIMEOUT_MILLIS = 20_000;
     private static final char[] NO_PASSWORD = {};
 
     private final SSLSocket socket;
     private final DataOutputStream out;
     private final DataInputStream in;
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
-    private final StringBuilder said = new StringBuilder();
+    private final StringBuilder received = new StringBuilder();
 
-    /** A frame that came. */
     public record Frame(int type, int flags, int stream, byte[] payload) {}
 
-    public RawHttp2(RunningGateway gateway, Member member) throws Exception {
-        this((SSLSocket) context(gateway, member).getSocketFactory().createSocket("localhost", gateway.port()));
+    public RawHttp2(RunningGateway gateway, DevCredentials credentials) throws Exception {
+        this((SSLSocket) context(gateway, credentials).getSocketFactory().createSocket("localhost", gateway.port()));
     }
 
-    /** To the console, as a stranger. */
+    /** Connects to the console without a client certificate. */
     public static RawHttp2 toConsole(RunningGateway gateway) throws Exception {
-        return new RawHttp2(
-                (SSLSocket) ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"))
-                        .getSocketFactory()
-                        .createSocket("localhost", URI.create(gateway.console()).getPort()));
+        return new RawHttp2((SSLSocket) ConsoleHttp.trusting(
+                        gateway.certs().dir().resolve("gateway/ca.pem"))
+                .getSocketFactory()
+                .createSocket("localhost", URI.create(gateway.consoleUrl()).getPort()));
     }
 
     private RawHttp2(SSLSocket socket) throws IOException {
@@ -80,13 +80,13 @@ public final class RawHttp2 implements AutoCloseable {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
         socket.setSSLParameters(parameters);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         socket.startHandshake();
         out = new DataOutputStream(socket.getOutputStream());
         in = new DataInputStream(socket.getInputStream());
     }
 
-    private static SSLContext context(RunningGateway gateway, Member member) throws Exception {
+    private static SSLContext context(RunningGateway gateway, DevCredentials credentials) throws Exception {
         Path ca = gateway.certs().dir().resolve("gateway/ca.pem");
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, NO_PASSWORD);
@@ -94,32 +94,33 @@ public final class RawHttp2 implements AutoCloseable {
                 "ca",
                 CertificateFactory.getInstance("X.509")
                         .generateCertificate(new java.io.ByteArrayInputStream(Files.readAllBytes(ca))));
-        X509Certificate certificate = member.credential().certificate();
-        KeyStore own = KeyStore.getInstance("JKS"); // PKCS12 takes 10,000 rounds
-        own.load(null, NO_PASSWORD);
-        own.setKeyEntry("me", member.credential().key(), NO_PASSWORD, new Certificate[] {certificate});
+        X509Certificate certificate = credentials.credential().certificate();
+        // Use JKS because it is faster than PKCS12, which runs 10,000 hash iterations to protect the key.
+        KeyStore keyStore = KeyStore.getInstance("JKS");
+        keyStore.load(null, NO_PASSWORD);
+        keyStore.setKeyEntry("me", credentials.credential().key(), NO_PASSWORD, new Certificate[] {certificate});
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(own, NO_PASSWORD);
+        keys.init(keyStore, NO_PASSWORD);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         return context;
     }
 
-    /** The preface and empty settings, as every connection begins. */
+    /** Sends the connection preface and an empty SETTINGS frame. */
     public RawHttp2 begin() throws IOException {
         return raw(PREFACE).frame(SETTINGS, 0, 0, new byte[0]).flush();
     }
 
-    /** These bytes, frames or not. */
+    /** Writes arbitrary bytes, which need not be valid frames. */
     public RawHttp2 raw(byte[] bytes) throws IOException {
         out.write(bytes);
         return this;
     }
 
     public RawHttp2 frame(int type, int flags, int stream, byte[] payload) throws IOException {
-        // Each write becomes a TLS record, so the frame is written as a whole.
+        // Send the frame with a single write, because each write to the socket becomes a separate TLS record.
         return raw(ByteBuffer.allocate(9 + payload.length)
                 .putInt(payload.length << 8 | type & 255)
                 .put((byte) flags)
@@ -133,15 +134,20 @@ public final class RawHttp2 implements AutoCloseable {
         return this;
     }
 
-    /** The headers of a call. */
-    public static byte[] call(String method, Map<String, String> more) {
-        List<Map.Entry<String, String>> headers = new ArrayList<>(usual(method));
-        headers.addAll(more.entrySet());
-        return block(headers);
+    /**
+     * Returns the HPACK-encoded request headers for a call to the given gRPC method, followed by {@code extraHeaders}.
+     */
+    public static byte[] call(String method, Map<String, String> extraHeaders) {
+        List<Map.Entry<String, String>> headers = new ArrayList<>(standardHeaders(method));
+        headers.addAll(extraHeaders.entrySet());
+        return headerBlock(headers);
     }
 
-    /** What every call has, its token apart, in this order. */
-    public static List<Map.Entry<String, String>> usual(String method) {
+    /**
+     * Returns the headers that every gRPC call has, in the order in which they are sent. The {@code authorization}
+     * header is not included.
+     */
+    public static List<Map.Entry<String, String>> standardHeaders(String method) {
         return List.of(
                 Map.entry(":method", "POST"),
                 Map.entry(":scheme", "https"),
@@ -151,23 +157,26 @@ public final class RawHttp2 implements AutoCloseable {
                 Map.entry("te", "trailers"));
     }
 
-    /** Any headers, each a literal without indexing (RFC 7541 §6.2.2). */
-    public static byte[] block(List<Map.Entry<String, String>> headers) {
+    /** Encodes arbitrary headers, each as a literal without indexing (RFC 7541 §6.2.2). */
+    public static byte[] headerBlock(List<Map.Entry<String, String>> headers) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         for (Map.Entry<String, String> entry : headers) {
-            header(block, entry.getKey(), entry.getValue());
+            writeHeader(block, entry.getKey(), entry.getValue());
         }
         return block.toByteArray();
     }
 
-    private static void header(ByteArrayOutputStream block, String name, String value) {
+    private static void writeHeader(ByteArrayOutputStream block, String name, String value) {
         block.write(0);
-        text(block, name);
-        text(block, value);
+        writeString(block, name);
+        writeString(block, value);
     }
 
-    /** A string without Huffman coding, its length as an integer with a 7-bit prefix (RFC 7541 §5.1). */
-    private static void text(ByteArrayOutputStream block, String text) {
+    /**
+     * Writes an HPACK string literal without Huffman coding. The string's length comes first, encoded as an integer
+     * with a 7-bit prefix (RFC 7541 §5.1).
+     */
+    private static void writeString(ByteArrayOutputStream block, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         int rest = bytes.length;
         if (rest < 127) {
@@ -183,7 +192,11 @@ public final class RawHttp2 implements AutoCloseable {
         block.writeBytes(bytes);
     }
 
-    /** The next frame. @throws EOFException when the gateway has closed the connection */
+    /**
+     * Reads the next frame.
+     *
+     * @throws EOFException if the gateway has closed the connection
+     */
     public Frame read() throws IOException {
         int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
         int type = in.readUnsignedByte();
@@ -194,7 +207,7 @@ public final class RawHttp2 implements AutoCloseable {
         return new Frame(type, flags, stream, payload);
     }
 
-    /** Returns once all that was sent before has been read. */
+    /** Sends a PING and waits for its ACK, which shows that the gateway has read all earlier frames. */
     public void awaitPong() throws IOException {
         frame(PING, 0, 0, new byte[8]).flush();
         Frame frame = read();
@@ -204,46 +217,50 @@ public final class RawHttp2 implements AutoCloseable {
     }
 
     /**
-     * How the stream ended: gRPC's code and the refusal's reason, where there is one; or {@code HTTP} and its status;
-     * or {@code reset}; or {@code cut off}, with the whole connection.
+     * Reads until the stream closes, and returns the outcome. After a normal close, the outcome is the result of
+     * {@link #codeAndReason}. It is "reset" if the stream was reset, and "disconnected" if the whole connection was
+     * closed.
      */
-    public String endOf(int stream) throws IOException {
+    public String awaitOutcome(int stream) throws IOException {
         Http2Headers headers = EmptyHttp2Headers.INSTANCE;
         try {
             while (true) {
                 Frame frame = read();
-                boolean isMine = frame.stream() == stream;
+                boolean isThisStream = frame.stream() == stream;
                 if (frame.type() == GO_AWAY) {
-                    return "cut off";
-                } else if (frame.type() == RST_STREAM && isMine) {
+                    return "disconnected";
+                } else if (frame.type() == RST_STREAM && isThisStream) {
                     return "reset";
                 } else if (frame.type() == HEADERS) {
                     headers = decoder.decodeHeaders(stream, Unpooled.wrappedBuffer(frame.payload()));
-                    said.append(headers);
+                    received.append(headers);
                 } else if (frame.type() == DATA) {
-                    said.append(new String(frame.payload(), StandardCharsets.ISO_8859_1));
+                    received.append(new String(frame.payload(), StandardCharsets.ISO_8859_1));
                 }
-                boolean maySayEnd = frame.type() == HEADERS || frame.type() == DATA;
-                if (isMine && maySayEnd && (frame.flags() & END_STREAM) != 0) {
-                    return end(headers);
+                boolean canEndStream = frame.type() == HEADERS || frame.type() == DATA;
+                if (isThisStream && canEndStream && (frame.flags() & END_STREAM) != 0) {
+                    return outcome(headers);
                 }
             }
-        } catch (EOFException | SocketException ended) {
-            return "cut off";
+        } catch (EOFException | SocketException closed) {
+            return "disconnected";
         } catch (Http2Exception e) {
-            throw new IOException("the gateway's own headers cannot be read", e);
+            throw new IOException("cannot decode the headers that the gateway sent", e);
         }
     }
 
-    private String end(Http2Headers headers) throws IOException {
+    private String outcome(Http2Headers headers) throws IOException {
         CharSequence details = headers.get("grpc-status-details-bin");
         if (details != null) {
-            said.append(new String(Base64.getDecoder().decode(details.toString()), StandardCharsets.ISO_8859_1));
+            received.append(new String(Base64.getDecoder().decode(details.toString()), StandardCharsets.ISO_8859_1));
         }
         return codeAndReason(headers);
     }
 
-    /** What the headers that end a call say: gRPC's code and the refusal's reason; or {@code HTTP} and its status. */
+    /**
+     * Returns the gRPC status code and error reason from a call's trailers. For a response that is not gRPC, returns
+     * the HTTP status instead, such as {@code HTTP 415}.
+     */
     public static String codeAndReason(Http2Headers headers) throws IOException {
         CharSequence code = headers.get("grpc-status");
         if (code == null || headers.status() != null && !"200".contentEquals(headers.status())) {
@@ -264,23 +281,26 @@ public final class RawHttp2 implements AutoCloseable {
                         .getReason();
     }
 
-    /** All headers and data that came while {@link #endOf} was listening. */
-    public String said() {
-        return said.toString();
+    /** Returns all headers and data that {@link #awaitOutcome} has received, as text. */
+    public String received() {
+        return received.toString();
     }
 
-    /** Reads until the gateway ends the connection; gives the code of its GOAWAY, or -1 where it just hung up. */
-    public int awaitEnd() throws IOException {
+    /** Reads until the gateway closes the connection. Returns the GOAWAY error code, or -1 if there was no GOAWAY. */
+    public int awaitDisconnect() throws IOException {
         int code = -1;
         try {
             while (true) {
                 Frame frame = read();
                 if (frame.type() == GO_AWAY) {
-                    byte[] it = frame.payload();
-                    code = (it[4] & 255) << 24 | (it[5] & 255) << 16 | (it[6] & 255) << 8 | it[7] & 255;
+                    byte[] payload = frame.payload();
+                    code = (payload[4] & 255) << 24
+                            | (payload[5] & 255) << 16
+                            | (payload[6] & 255) << 8
+                            | payload[7] & 255;
                 }
             }
-        } catch (EOFException | SocketException ended) {
+        } catch (EOFException | SocketException closed) {
             return code;
         }
     }

@@ -11,26 +11,29 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Another address of a server on this machine, which can go away while the server stays. */
+/** A TCP proxy for a local server. A test can close the proxy or its connections while the server keeps running. */
 public final class Relay implements AutoCloseable {
     private final int serverPort;
-    private final Gate gate;
+    private final ChunkHook hook;
     private final ServerSocket listening = new ServerSocket();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
 
-    /** Is asked before each piece of data that passes, in either direction. */
-    public interface Gate {
-        void beforePiece() throws InterruptedException;
+    /**
+     * A hook that runs before each chunk of data is forwarded, in either direction. The hook may block to delay the
+     * data.
+     */
+    public interface ChunkHook {
+        void beforeChunk() throws InterruptedException;
     }
 
     public Relay(int serverPort) throws IOException {
         this(serverPort, () -> {});
     }
 
-    public Relay(int serverPort, Gate gate) throws IOException {
+    public Relay(int serverPort, ChunkHook hook) throws IOException {
         this.serverPort = serverPort;
-        this.gate = gate;
+        this.hook = hook;
         listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         start("relay " + listening.getLocalPort(), this::accept);
     }
@@ -45,12 +48,12 @@ public final class Relay implements AutoCloseable {
         return "localhost:" + listening.getLocalPort();
     }
 
-    /** Returns how many connections go through it. */
+    /** Returns the number of connections that are currently open through the relay. */
     public int connections() {
         return open.size() / 2;
     }
 
-    /** Returns how many connections it has forwarded since it started. */
+    /** Returns the total number of connections that the relay has forwarded. */
     public int accepted() {
         return accepted.get();
     }
@@ -61,7 +64,7 @@ public final class Relay implements AutoCloseable {
                 connect(listening.accept());
             }
         } catch (IOException e) {
-            hangUp(); // closed
+            closeConnections(); // accept() fails once the relay has been closed.
         }
     }
 
@@ -70,28 +73,28 @@ public final class Relay implements AutoCloseable {
         try {
             server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
         } catch (IOException e) {
-            client.close(); // as the server refuses it
+            client.close(); // The server refused the connection.
             return;
         }
         open.add(client);
         open.add(server);
         accepted.incrementAndGet();
-        start("relay to the server", () -> pass(client, server));
-        start("relay to the client", () -> pass(server, client));
+        start("relay to the server", () -> forward(client, server));
+        start("relay to the client", () -> forward(server, client));
     }
 
-    private void pass(Socket from, Socket to) {
+    private void forward(Socket from, Socket to) {
         try (from;
                 to) {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
-            byte[] piece = new byte[1 << 16];
-            for (int length = in.read(piece); length >= 0; length = in.read(piece)) {
-                gate.beforePiece();
-                out.write(piece, 0, length);
+            byte[] chunk = new byte[1 << 16];
+            for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
+                hook.beforeChunk();
+                out.write(chunk, 0, length);
             }
         } catch (IOException e) {
-            // One of the two has hung up, which is all that the other needs to see.
+            // One side disconnected. Closing both sockets propagates the disconnect to the other side.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -100,21 +103,21 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /** Ends the open connections; new ones are taken. */
-    public void hangUp() {
+    /** Closes the open connections. New connections are still accepted. */
+    public void closeConnections() {
         for (Socket socket : open) {
             try {
                 socket.close();
             } catch (IOException e) {
-                throw new AssertionError("cannot hang up", e);
+                throw new AssertionError("cannot close a relayed connection", e);
             }
         }
     }
 
-    /** Refuses connections from now on, and ends the open ones. */
+    /** Stops accepting connections and closes the open ones. */
     @Override
     public void close() throws IOException {
         listening.close();
-        hangUp();
+        closeConnections();
     }
 }

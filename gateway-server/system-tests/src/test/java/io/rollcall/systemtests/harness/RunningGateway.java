@@ -21,9 +21,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A gateway that is ready, in this JVM or in a process of its own. {@link GatewayBuilder} starts one. */
+/** A gateway that has finished starting, in this JVM or in its own process. Use {@link GatewayBuilder} to start one. */
 public abstract class RunningGateway implements AutoCloseable {
-    /** The number of slots that the gateways of a cluster divide among themselves. */
+    /**
+     * The number of slots in a gateway cluster. A slot is a group of namespaces that always have the same owner. The
+     * gateways divide the slots among themselves.
+     */
     public static final int SLOTS = 64;
 
     private static final Pattern READY =
@@ -33,8 +36,8 @@ public abstract class RunningGateway implements AutoCloseable {
     private final Path dataDir;
     private final String target;
     private final int port;
-    private final String console;
-    private final @Nullable String discovery;
+    private final String consoleUrl;
+    private final @Nullable String httpSdUrl;
 
     RunningGateway(String readyLine, DevCerts certs, Path dataDir) {
         Matcher ready = READY.matcher(readyLine);
@@ -45,15 +48,15 @@ public abstract class RunningGateway implements AutoCloseable {
         this.dataDir = dataDir;
         this.target = ready.group(1);
         this.port = Integer.parseInt(ready.group(2));
-        this.console = ready.group(3);
-        this.discovery = ready.group(4);
+        this.consoleUrl = ready.group(3);
+        this.httpSdUrl = ready.group(4);
     }
 
     /** Returns a snapshot of the lines that the gateway has logged. */
     public abstract List<String> log();
 
     /** Makes the gateway reload all its files, as SIGHUP does. Does not wait for the reload. */
-    public abstract void hangUp() throws IOException, InterruptedException;
+    public abstract void sendSighup() throws IOException, InterruptedException;
 
     /** Shuts the gateway down as SIGTERM does, and fails unless the shutdown is clean. */
     public abstract void shutDown() throws IOException, InterruptedException;
@@ -70,7 +73,7 @@ public abstract class RunningGateway implements AutoCloseable {
         return dataDir;
     }
 
-    /** Returns the node port. */
+    /** Returns the port to which nodes connect. */
     public int port() {
         return port;
     }
@@ -80,17 +83,22 @@ public abstract class RunningGateway implements AutoCloseable {
         return target;
     }
 
-    /** Returns the console's URL. */
-    public String console() {
-        return console;
+    public String consoleUrl() {
+        return consoleUrl;
     }
 
-    /** Returns the URL of http_sd. The gateway must have been started with {@code --sd-port}. */
-    public String discovery() {
-        return Objects.requireNonNull(discovery, "no --sd-port");
+    /**
+     * Returns the base URL of the Prometheus HTTP service discovery endpoint. The gateway must have been started with
+     * {@code --sd-port}.
+     */
+    public String httpSdUrl() {
+        return Objects.requireNonNull(httpSdUrl, "the gateway was started without --sd-port");
     }
 
-    /** Returns the one-time password, or {@link ConsoleHttp#PASSWORD} once a test has signed in. */
+    /**
+     * Returns the console administrator's password. This is the initial one-time password until a test signs in, and
+     * {@link ConsoleHttp#PASSWORD} afterward.
+     */
     public String consolePassword() throws IOException {
         Path oneTime = dataDir.resolve("console-admin-password");
         return Files.exists(oneTime) ? Files.readString(oneTime).strip() : ConsoleHttp.PASSWORD;
@@ -101,31 +109,34 @@ public abstract class RunningGateway implements AutoCloseable {
         await(target + " to log '" + text + "'").until(() -> log().stream().anyMatch(line -> line.contains(text)));
     }
 
-    /** Waits until {@code /readyz} answers with this status. */
+    /** Waits until {@code /readyz} returns the given HTTP status. */
     public void awaitReadiness(int status) throws Exception {
         HttpClient client = ConsoleHttp.client(this);
-        HttpRequest probe = HttpRequest.newBuilder(URI.create(console + "/readyz"))
+        HttpRequest probe = HttpRequest.newBuilder(URI.create(consoleUrl + "/readyz"))
                 .timeout(Duration.ofSeconds(5))
                 .build();
-        await(target + " to answer /readyz with " + status)
+        await(target + " to respond to /readyz with status " + status)
                 .ignoreExceptions()
                 .until(() -> client.send(probe, HttpResponse.BodyHandlers.discarding())
                                 .statusCode()
                         == status);
     }
 
-    /** Waits until the gateway has become the owner of all slots after this moment, and returns when it logged that. */
+    /**
+     * Waits until the gateway logs that it owns all slots, and thus all namespaces. Returns the timestamp of that log
+     * line. Only lines with a timestamp later than {@code after} are considered.
+     */
     public Instant awaitTakeover(Instant after) {
         return await(target + " to own all slots")
                 .until(
                         () -> lastAssignment()
                                 .filter(line -> slots(line) == SLOTS)
                                 .map(RunningGateway::time),
-                        taken -> taken.filter(after::isBefore).isPresent())
+                        loggedAt -> loggedAt.filter(after::isBefore).isPresent())
                 .orElseThrow();
     }
 
-    /** Returns how many of the {@link #SLOTS} the gateway owns, according to its log. */
+    /** Returns the number of slots (groups of namespaces) that the gateway owns, according to its log. */
     public int ownedSlots() {
         return lastAssignment().map(RunningGateway::slots).orElse(0);
     }
@@ -154,7 +165,10 @@ public abstract class RunningGateway implements AutoCloseable {
                         "--port=" + (7000 + id)));
     }
 
-    /** Starts the {@code rollcall} command in a process of its own, with the credentials in this directory. */
+    /**
+     * Starts the {@code rollcall} command-line tool in its own process. {@code credentials} is the directory that
+     * contains the caller's certificate and token.
+     */
     public ChildProcess commandLine(Path credentials, String... arguments) {
         return ChildProcess.java(
                 List.of(),

@@ -6,11 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs a script of this checkout. The script does not build, because that would replace the jars under test. */
+/**
+ * Runs a script from the repository's {@code scripts} directory. The script's build step is disabled, because
+ * rebuilding would replace the jars under test.
+ */
 public final class Script {
     private Script() {}
 
-    /** @param output standard output and standard error, each line with its line feed */
+    /**
+     * The exit code and output of a script. The output combines standard output and standard error, and each line ends
+     * with a line feed.
+     */
     public record Result(int exit, String output) {}
 
     /** Runs {@code scripts/NAME} and waits until it has exited. */

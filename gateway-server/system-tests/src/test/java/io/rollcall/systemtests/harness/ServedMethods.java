@@ -24,9 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Every method that a running gateway serves, as it tells by reflection, with requests that are made from the
- * descriptors. A method that is added later is here without anybody's doing; a service that is not known here fails
- * whoever asks.
+ * Uses gRPC reflection to list every method that a running gateway serves, and builds requests for these methods. New
+ * methods of a known service are included automatically. If the gateway serves a service that is missing from
+ * {@link #KNOWN}, the calling test fails.
  */
 public final class ServedMethods {
     private static final List<FileDescriptor> KNOWN = List.of(
@@ -34,26 +34,29 @@ public final class ServedMethods {
             HealthProto.getDescriptor(),
             ServerReflectionProto.getDescriptor(),
             AdsProto.getDescriptor());
-    private static final long PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
 
     private ServedMethods() {}
 
     /**
-     * A method under the name by which it is called.
+     * A gRPC method, together with the full name that clients use to call it.
      *
-     * @param fullName the service's name as served, a slash, the method's
+     * @param fullName the name in the form {@code service/method}
      */
-    public record Served(String fullName, MethodDescriptor descriptor) {
+    public record ServedMethod(String fullName, MethodDescriptor descriptor) {
         public boolean isStream() {
             return descriptor.isServerStreaming();
         }
 
-        /** With nothing in it. */
+        /** Returns a request with no fields set. */
         public Message emptyRequest() {
             return DynamicMessage.getDefaultInstance(descriptor.getInputType());
         }
 
-        /** With a value in every plain field: each number is {@code node}, so that ids are that node's. */
+        /**
+         * Returns a request with every scalar field set. Each integer field is set to {@code node}, so that any node ID
+         * in the request refers to that node.
+         */
         public Message fullRequest(int node) {
             DynamicMessage.Builder request = DynamicMessage.newBuilder(descriptor.getInputType());
             for (FieldDescriptor field : descriptor.getInputType().getFields()) {
@@ -77,19 +80,21 @@ public final class ServedMethods {
         }
     }
 
-    /** @param channel of a caller who may ask for reflection */
-    public static List<Served> of(Channel channel) throws Exception {
-        List<Served> methods = new ArrayList<>();
+    /** Returns all methods that the gateway serves. The channel's credentials must permit gRPC reflection. */
+    public static List<ServedMethod> of(Channel channel) throws Exception {
+        List<ServedMethod> methods = new ArrayList<>();
         for (ServiceResponse service : services(channel)) {
             for (MethodDescriptor method : descriptor(service.getName()).getMethods()) {
-                methods.add(new Served(service.getName() + "/" + method.getName(), method));
+                methods.add(new ServedMethod(service.getName() + "/" + method.getName(), method));
             }
         }
-        methods.sort(Comparator.comparing(method -> !method.fullName().startsWith("rollcall."))); // Ours come first.
-        // The bare name is no descriptor's, so reflection does not tell of it.
+        // Put Rollcall's own methods before those of the standard gRPC and xDS services.
+        methods.sort(Comparator.comparing(method -> !method.fullName().startsWith("rollcall.")));
+        // Legacy clients call some methods through a service name that has no package prefix. That name has no protobuf
+        // descriptor, so gRPC reflection does not list it. Add those methods here.
         for (MethodDescriptor method : descriptor("rollcall.v1.GatewayService").getMethods()) {
             if (MethodPermissions.BARE_METHODS.contains(method.getName())) {
-                methods.add(new Served(MethodPermissions.BARE_SERVICE + "/" + method.getName(), method));
+                methods.add(new ServedMethod(MethodPermissions.BARE_SERVICE + "/" + method.getName(), method));
             }
         }
         return methods;
@@ -100,31 +105,32 @@ public final class ServedMethods {
                 .flatMap(file -> file.getServices().stream())
                 .filter(found -> found.getFullName().equals(service))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("the gateway serves " + service + "; name its descriptor here"));
+                .orElseThrow(() -> new AssertionError(
+                        "the gateway serves " + service + "; add its descriptor to ServedMethods.KNOWN"));
     }
 
     private static List<ServiceResponse> services(Channel channel) throws Exception {
-        CompletableFuture<List<ServiceResponse>> answer = new CompletableFuture<>();
-        StreamObserver<ServerReflectionRequest> question = ServerReflectionGrpc.newStub(channel)
+        CompletableFuture<List<ServiceResponse>> result = new CompletableFuture<>();
+        StreamObserver<ServerReflectionRequest> requests = ServerReflectionGrpc.newStub(channel)
                 .serverReflectionInfo(new StreamObserver<>() {
                     @Override
                     public void onNext(ServerReflectionResponse response) {
-                        answer.complete(response.getListServicesResponse().getServiceList());
+                        result.complete(response.getListServicesResponse().getServiceList());
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        answer.completeExceptionally(failure);
+                        result.completeExceptionally(failure);
                     }
 
                     @Override
                     public void onCompleted() {
-                        answer.cancel(false);
+                        result.cancel(false);
                     }
                 });
-        question.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-        List<ServiceResponse> services = answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        question.onCompleted();
+        requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
+        List<ServiceResponse> services = result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        requests.onCompleted();
         return services;
     }
 }

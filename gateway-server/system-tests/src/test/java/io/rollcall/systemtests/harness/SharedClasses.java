@@ -6,30 +6,45 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The class-data archive that shortens a gateway's start. {@code scripts/lib.sh} creates it once for each build. */
+/**
+ * Provides the JVM class data sharing (CDS) archive that speeds up gateway startup. {@code scripts/lib.sh} creates the
+ * archive once for each build.
+ */
 public final class SharedClasses {
-    /** The options follow this line, one per line. Earlier lines are progress messages. */
+    /**
+     * A separator line in the shell output that {@link #createArchive} parses. Progress messages come before this line,
+     * and JVM options come after it, one per line.
+     */
     private static final String MARKER = "options:";
 
     private static List<String> options;
 
     private SharedClasses() {}
 
-    /** Returns the JVM options that use the archive. They name none if it could not be created. */
+    /**
+     * Returns the JVM options that enable the archive, creating the archive if necessary. If creation fails, the
+     * returned options run the JVM without an archive.
+     */
     public static synchronized List<String> options() {
         if (options == null) {
-            options = make(Checkout.path("scripts/lib.sh"), Path.of(System.getProperty("java.home")));
+            options = createArchive(Checkout.path("scripts/lib.sh"), Path.of(System.getProperty("java.home")));
         }
         return options;
     }
 
-    /** Creates the archive in the checkout that this {@code lib.sh} belongs to, and returns the options for it. */
-    public static List<String> make(Path library, Path javaHome) {
+    /**
+     * Creates the class data sharing archive, and returns the JVM options that enable it.
+     *
+     * @param library the path of the {@code lib.sh} to run. The archive is created in the checkout that contains that
+     *     script.
+     */
+    public static List<String> createArchive(Path library, Path javaHome) {
         String script = "set -euo pipefail; source \"$1\"; archive_gateway_classes; use_class_archive \"$GATEWAY\"; "
                 + "printf '%s\\n' " + MARKER + " \"${CLASS_ARCHIVE[@]}\"";
         ProcessBuilder builder =
                 new ProcessBuilder("bash", "-c", script, "bash", library.toString()).redirectErrorStream(true);
-        builder.environment().merge("PATH", javaHome.resolve("bin").toString(), (path, own) -> own + ":" + path);
+        builder.environment()
+                .merge("PATH", javaHome.resolve("bin").toString(), (path, javaBin) -> javaBin + ":" + path);
         try {
             Process process = builder.start();
             List<String> output = process.inputReader().lines().toList();

@@ -6,19 +6,19 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file system of a few megabytes in memory, mounted where a test wants it; unmounted when closed. Needs root. */
+/** A small tmpfs that is mounted at a given path and unmounted on close. Requires root. */
 public final class SmallDisk implements AutoCloseable {
-    private final Path at;
+    private final Path mountPoint;
     private final Path filler;
 
-    public SmallDisk(Path at, String size) throws IOException, InterruptedException {
+    public SmallDisk(Path mountPoint, String size) throws IOException, InterruptedException {
         Tool.requireRoot("mounting a small disk");
-        this.at = Files.createDirectories(at);
-        this.filler = at.resolve("filler");
-        run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", at.toString());
+        this.mountPoint = Files.createDirectories(mountPoint);
+        this.filler = mountPoint.resolve("filler");
+        run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", mountPoint.toString());
     }
 
-    /** Takes all the room that is left. */
+    /** Uses up all remaining space with a filler file. */
     public void fill() throws IOException {
         byte[] page = new byte[4096];
         try (OutputStream file = Files.newOutputStream(filler)) {
@@ -26,7 +26,7 @@ public final class SmallDisk implements AutoCloseable {
                 file.write(page);
             }
         } catch (IOException full) {
-            if (Files.size(filler) == 0 || at.toFile().getUsableSpace() > 0) {
+            if (Files.size(filler) == 0 || mountPoint.toFile().getUsableSpace() > 0) {
                 throw full;
             }
         }
@@ -39,12 +39,12 @@ public final class SmallDisk implements AutoCloseable {
     private static void run(String... command) throws IOException, InterruptedException {
         int exit = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (exit != 0) {
-            throw new AssertionError(String.join(" ", command) + " ended with " + exit);
+            throw new AssertionError(String.join(" ", command) + " exited with code " + exit);
         }
     }
 
     @Override
     public void close() throws IOException, InterruptedException {
-        run("umount", at.toString());
+        run("umount", mountPoint.toString());
     }
 }

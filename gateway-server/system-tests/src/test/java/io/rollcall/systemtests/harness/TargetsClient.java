@@ -1,7 +1,7 @@
 package io.rollcall.systemtests.harness;
 
 import io.rollcall.devcerts.Credential;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,18 +15,21 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Asks for targets as Prometheus does, on one connection, with credentials of the test's choosing. */
+/**
+ * A client for the gateway's Prometheus HTTP service discovery (http_sd) endpoint. The client reuses one connection,
+ * and authenticates with credentials that the test chooses.
+ */
 public final class TargetsClient {
     private static final char[] PASSWORD = "in-memory".toCharArray();
 
-    private final String address;
+    private final String url;
     private final @Nullable String token;
     private final HttpClient http;
 
-    /** @param token null: none is sent */
+    /** Creates a client with the given certificate and token. If either is null, it is not sent. */
     public TargetsClient(RunningGateway gateway, @Nullable Credential credential, @Nullable String token)
             throws IOException, GeneralSecurityException {
-        this.address = gateway.discovery() + "/sd/v1/targets";
+        this.url = gateway.httpSdUrl() + "/sd/v1/targets";
         this.token = token;
         this.http = HttpClient.newBuilder()
                 .sslContext(ConsoleHttp.trusting(
@@ -35,33 +38,37 @@ public final class TargetsClient {
                 .build();
     }
 
-    public TargetsClient(RunningGateway gateway, Member member) throws IOException, GeneralSecurityException {
-        this(gateway, member.credential(), member.token());
+    public TargetsClient(RunningGateway gateway, DevCredentials credentials)
+            throws IOException, GeneralSecurityException {
+        this(gateway, credentials.credential(), credentials.token());
     }
 
     private static KeyManager[] keys(Credential credential) throws IOException, GeneralSecurityException {
-        KeyStore own = KeyStore.getInstance("JKS"); // PKCS12 takes 10,000 rounds
-        own.load(null, null);
-        own.setKeyEntry("own", credential.key(), PASSWORD, new Certificate[] {credential.certificate()});
+        // Use JKS because it is faster than PKCS12, which runs 10,000 hash iterations to protect the key.
+        KeyStore keyStore = KeyStore.getInstance("JKS");
+        keyStore.load(null, null);
+        keyStore.setKeyEntry("own", credential.key(), PASSWORD, new Certificate[] {credential.certificate()});
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(own, PASSWORD);
+        keys.init(keyStore, PASSWORD);
         return keys.getKeyManagers();
     }
 
     /**
-     * @param query with its question mark, or nothing
-     * @throws IOException if there is no connection
+     * Requests the target list.
+     *
+     * @param query the query string including its question mark, or an empty string
+     * @throws IOException if the connection fails
      */
     public HttpResponse<String> get(String query) throws IOException, InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(address + query)).timeout(Duration.ofSeconds(20));
+                HttpRequest.newBuilder(URI.create(url + query)).timeout(Duration.ofSeconds(20));
         if (token != null) {
             request.header("Authorization", "Bearer " + token);
         }
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Whether it gets no list: by an answer, or for want of a connection. */
+    /** Returns whether the gateway refuses this client, either with status 401 or by failing the connection. */
     public boolean isRefused() throws InterruptedException {
         try {
             return get("").statusCode() == 401;

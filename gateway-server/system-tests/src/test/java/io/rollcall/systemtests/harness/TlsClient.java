@@ -12,10 +12,14 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code openssl s_client}: somebody else's TLS, with nothing of ours in it. */
+/**
+ * Connects to the gateway with {@code openssl s_client}, whose TLS implementation is independent of the gateway's. Most
+ * methods return the text that openssl prints.
+ */
 public final class TlsClient {
     private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
-    // Forbidden (RFC 9113 §6.7): the server closes the connection, after all that the handshake has to say.
+    // A PING frame with a nonzero stream ID is an HTTP/2 protocol error (RFC 9113 §6.7). The client sends this frame
+    // after the TLS handshake to make the server close the connection, which causes openssl to exit.
     private static final byte[] PING_ON_A_STREAM = {0, 0, 8, 6, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0};
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n", Pattern.DOTALL);
@@ -25,108 +29,118 @@ public final class TlsClient {
     private final int port;
     private final String protocol;
 
-    /** @param protocol such as {@code -tls1_3} */
+    /**
+     * Creates a client. {@code protocol} is the openssl option that selects the TLS version, such as {@code -tls1_3}.
+     */
     public TlsClient(int port, String protocol) {
         this.port = port;
         this.protocol = protocol;
     }
 
-    /** Connects with a member's files, keeps the session for later, and gives what openssl says. */
-    public String connect(Path member, Path session) throws IOException, InterruptedException {
+    /** Connects with the certificate and key in the given directory, and saves the TLS session to a file. */
+    public String connect(Path credentialsDir, Path session) throws IOException, InterruptedException {
         return run(
                 "-cert",
-                member.resolve("cert.pem").toString(),
+                credentialsDir.resolve("cert.pem").toString(),
                 "-key",
-                member.resolve("key.pem").toString(),
+                credentialsDir.resolve("key.pem").toString(),
                 "-sess_out",
                 session.toString());
     }
 
-    /** Connects by the session alone, without certificate; where there is none, without anything. */
+    /**
+     * Connects without a client certificate, and tries to resume the TLS session saved in the file {@code session}, if
+     * that file exists.
+     */
     public String resume(Path session) throws IOException, InterruptedException {
         return Files.exists(session) ? run("-sess_in", session.toString()) : run();
     }
 
     /**
-     * Connects with a member's files, and offers these suites of TLS 1.2 or older and no other; gives what openssl
-     * says.
+     * Connects with the certificate and key in the given directory, and offers only the given cipher suites.
      *
-     * @param suites as {@code openssl ciphers} takes them
+     * @param suites cipher suites for TLS 1.2 or older, as a list in the format of {@code openssl ciphers}
      */
-    public String offer(String suites, Path member) throws IOException, InterruptedException {
+    public String connectWithCiphers(String suites, Path credentialsDir) throws IOException, InterruptedException {
         return run(
                 "-cipher",
                 suites,
                 "-cert",
-                member.resolve("cert.pem").toString(),
+                credentialsDir.resolve("cert.pem").toString(),
                 "-key",
-                member.resolve("key.pem").toString());
+                credentialsDir.resolve("key.pem").toString());
     }
 
     /**
-     * Connects with a member's files, and takes these signatures and no other; gives what openssl says.
+     * Connects with the certificate and key in the given directory, and accepts only the given signature algorithms.
      *
-     * @param algorithms as {@code openssl s_client -sigalgs} takes them
+     * @param algorithms a list in the format of {@code openssl s_client -sigalgs}
      */
-    public String accept(String algorithms, Path member) throws IOException, InterruptedException {
+    public String connectWithSignatureAlgorithms(String algorithms, Path credentialsDir)
+            throws IOException, InterruptedException {
         return run(
                 "-sigalgs",
                 algorithms,
                 "-cipher",
                 "ALL:@SECLEVEL=0",
                 "-cert",
-                member.resolve("cert.pem").toString(),
+                credentialsDir.resolve("cert.pem").toString(),
                 "-key",
-                member.resolve("key.pem").toString());
+                credentialsDir.resolve("key.pem").toString());
     }
 
     /**
-     * Connects with these files, weak ones too; gives what openssl says.
+     * Connects with the given certificate and key, even if they are weak.
      *
-     * @param along certificates that are sent behind the first
+     * @param chain a file of additional certificates to send after the leaf
      */
-    public String show(Path certificate, Path key, Optional<Path> along) throws IOException, InterruptedException {
+    public String connectWithCertificate(Path certificate, Path key, Optional<Path> chain)
+            throws IOException, InterruptedException {
         List<String> options = new ArrayList<>(
                 List.of("-cipher", "DEFAULT@SECLEVEL=0", "-cert", certificate.toString(), "-key", key.toString()));
-        along.ifPresent(file -> options.addAll(List.of("-cert_chain", file.toString())));
+        chain.ifPresent(file -> options.addAll(List.of("-cert_chain", file.toString())));
         return run(options.toArray(String[]::new));
     }
 
-    /** Connects without a certificate, and gives what openssl says, the server's certificates among it. */
-    public String showNothing(String... options) throws IOException, InterruptedException {
+    /** Connects without a client certificate. The returned output includes the server's certificate chain. */
+    public String connectWithoutCertificate(String... options) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of(options));
         all.add("-showcerts");
         return run(all.toArray(String[]::new));
     }
 
-    /** Connects with a member's files, and offers HTTP/1.1 alone. */
-    public String withoutHttp2(Path member) throws IOException, InterruptedException {
+    /** Connects with the certificate and key in the given directory, and offers only HTTP/1.1. */
+    public String withoutHttp2(Path credentialsDir) throws IOException, InterruptedException {
         return run(
                 "-alpn",
                 "http/1.1",
                 "-cert",
-                member.resolve("cert.pem").toString(),
+                credentialsDir.resolve("cert.pem").toString(),
                 "-key",
-                member.resolve("key.pem").toString());
+                credentialsDir.resolve("key.pem").toString());
     }
 
-    /** The number of the alert that openssl heard (RFC 8446 §6); empty: none. */
-    public static OptionalInt alert(String said) {
-        Matcher alert = ALERT.matcher(said);
+    /**
+     * Returns the numeric code of the TLS alert that openssl received (RFC 8446 §6), or empty if the output shows no
+     * alert.
+     */
+    public static OptionalInt alert(String output) {
+        Matcher alert = ALERT.matcher(output);
         return alert.find() ? OptionalInt.of(Integer.parseInt(alert.group(1))) : OptionalInt.empty();
     }
 
-    /** The server's certificate, PEM. */
+    /** Returns the server's certificate in PEM format. */
     public String serverCertificate() throws IOException, InterruptedException {
         Matcher certificate = PEM.matcher(run());
         if (!certificate.find()) {
-            throw new AssertionError("no certificate was shown");
+            throw new AssertionError("the server presented no certificate");
         }
         return certificate.group();
     }
 
     /**
-     * Takes either protocol: with HTTP/2 alone, the weak suites that it forbids (RFC 9113 §9.2.2) would not be tried.
+     * Runs openssl and returns its output. The client offers both HTTP/2 and HTTP/1.1. If it offered only HTTP/2, the
+     * weak cipher suites that HTTP/2 forbids (RFC 9113 §9.2.2) would never be tried.
      */
     private String run(String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(

@@ -20,17 +20,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes behind a real HAProxy with the configuration of docs/balancer.md. {@code scripts/test} fetches Debian's.
- *
- * <p>Planted bug: the balancer's address in the audit log.
+ * Tests nodes that connect to the gateway through a real HAProxy, configured as in docs/guides/load-balancers.md.
+ * {@code scripts/test} downloads Debian's HAProxy package.
  */
 class BalancerIT {
 
-    /** From where HAProxy connects to the gateway, while nodes are at 127.0.0.1. */
+    /**
+     * The source address that HAProxy uses to connect to the gateway. This address differs from the nodes' address,
+     * 127.0.0.1.
+     */
     private static final String BALANCER = "127.0.0.2";
 
-    /** A header of version 2, as it comes before a health check. */
-    private static final String LOCAL = "0d0a0d0a000d0a515549540a20000000";
+    /** A PROXY protocol v2 header with the LOCAL command, which a load balancer sends before a health check. */
+    private static final String LOCAL_HEADER = "0d0a0d0a000d0a515549540a20000000";
 
     @TempDir
     private static Path dir;
@@ -50,11 +52,13 @@ class BalancerIT {
     @Test
     void aNodeBehindHaProxy_isServed_andTheAuditLogNamesItsOwnAddress() throws Exception {
         try (HaProxy haproxy = new HaProxy(dir, List.of(gateway), BALANCER);
-                MemberChannel node = NodeCalls.nodeBy(haproxy.target(), gateway, 1);
+                MemberChannel node = NodeCalls.nodeVia(haproxy.target(), gateway, 1);
                 MemberChannel direct = NodeCalls.node(gateway, 2)) {
             await().ignoreExceptions().until(() -> NodeCalls.listed(node).isEmpty());
             assertThat(NodeCalls.register(node, 1, 11).getStatus()).isEqualTo("registered");
-            assertThat(NodeCalls.listed(direct)).as("without a header").containsExactly(1);
+            assertThat(NodeCalls.listed(direct))
+                    .as("a direct connection without a PROXY header")
+                    .containsExactly(1);
             assertThat(new AuditLines(gateway.dataDir())
                             .await(
                                     "connection",
@@ -66,19 +70,21 @@ class BalancerIT {
     }
 
     @Test
-    void aHeaderFromElsewhere_isRefused_andTheLogSaysWhy() throws Exception {
+    void aProxyHeaderFromAnUntrustedAddress_isRefused_andTheReasonIsLogged() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
-            socket.getOutputStream().write(HexFormat.of().parseHex(LOCAL));
-            assertThat(socket.getInputStream().readAllBytes()).doesNotContain(0x16); // no TLS record but an alert
+            socket.getOutputStream().write(HexFormat.of().parseHex(LOCAL_HEADER));
+            assertThat(socket.getInputStream().readAllBytes())
+                    .doesNotContain(0x16); // 0x16 starts a TLS handshake record.
         }
-        gateway.awaitLogged("but a PROXY header (see proxy-protocol-from)");
+        gateway.awaitLogged(
+                "but received a PROXY header (if this address is a load balancer, add the address to proxy-protocol-from)");
     }
 
     @Test
-    void aBalancerWithoutHeader_isRefused_andTheLogSaysWhy() throws Exception {
+    void aBalancerWithoutAProxyHeader_isRefused_andTheReasonIsLogged() throws Exception {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), gateway.port(), InetAddress.getByName(BALANCER), 0)) {
-            socket.getOutputStream().write(new byte[600]); // as long as a client's first message
+            socket.getOutputStream().write(new byte[600]); // A TLS ClientHello has about this size.
             assertThat(socket.getInputStream().read()).isNegative();
         }
         gateway.awaitLogged("proxy_header from " + BALANCER);

@@ -19,11 +19,11 @@ import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.systemtests.harness.InProcessGateway;
-import io.rollcall.systemtests.harness.Tenancy;
+import io.rollcall.systemtests.harness.TenantFiles;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -53,51 +53,56 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What keeps a node out, and what it is told: by the Java client and by {@code doctor}, over real connections. A fault that
- * time does not mend is not tried again as an outage is.
+ * Tests the errors that the Java client and the {@code doctor} command report when a node cannot connect. The tests use
+ * real connections. On a permanent fault, such as an expired certificate, the client must fail immediately instead of
+ * retrying.
  */
 @ExtendWith(GrpcLogLevel.class)
 class ClientFaultsIT {
-    /** A client that retried a permanent fault would not return before the test times out. */
-    private static final Duration PATIENCE = Duration.ofDays(1);
+    /**
+     * The registration timeout. It is deliberately very long, so that the test itself times out if the client keeps
+     * retrying an error that is permanent.
+     */
+    private static final Duration REGISTER_TIMEOUT = Duration.ofDays(1);
 
-    private static final int TO_MEND = 6;
-    private static final Logger JUL = Logger.getLogger("");
+    private static final int EXIT_PROBLEM_FOUND = 6;
+    private static final Logger ROOT_LOGGER = Logger.getLogger("");
 
     @TempDir
     private static Path dir;
 
-    private static Tenancy files;
+    private static TenantFiles files;
     private static InProcessGateway gateway;
-    private static Member revoked;
-    private static DevCerts strangers;
+    private static DevCredentials revoked;
+    private static DevCerts unrelatedCerts;
     private static FakeGateway plaintext;
     private static FakeGateway expired;
-    private static ServerSocket silent;
+    private static ServerSocket unresponsive;
     private static int closedPort;
 
     @BeforeAll
     static void start() throws Exception {
-        files = new Tenancy(dir);
+        files = new TenantFiles(dir);
         revoked = files.alpha.mint(files.alpha.nodeSpec(4));
-        Tenancy.write(
+        TenantFiles.write(
                 files.crl,
                 files.alpha.issuer().revocationList(revoked.credential().certificate()));
         gateway = files.gateway(dir).start();
-        strangers = DevCerts.in(dir.resolve("strangers"));
-        strangers.issue(NodeRange.parse("alpha:4-4"), NodeRange.parse("gamma:4-4"));
+        unrelatedCerts = DevCerts.in(dir.resolve("unrelated"));
+        unrelatedCerts.issue(NodeRange.parse("alpha:4-4"), NodeRange.parse("gamma:4-4"));
         plaintext = FakeGateway.start();
         Instant now = Instant.now();
-        Credential old = files.certs
+        Credential expiredCredential = files.certs
                 .serverIssuer()
                 .certificate(CertificateSpec.server("CN=gateway")
                         .validity(now.minus(Duration.ofDays(2)), now.minus(Duration.ofDays(1))));
-        expired =
-                FakeGateway.on(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .sslContext(GrpcSslContexts.configure(
-                                        SslContextBuilder.forServer(old.key(), old.certificate()), SslProvider.OPENSSL)
-                                .build()));
-        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        expired = FakeGateway.startWith(NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .sslContext(GrpcSslContexts.configure(
+                                SslContextBuilder.forServer(expiredCredential.key(), expiredCredential.certificate()),
+                                SslProvider.OPENSSL)
+                        .build()));
+        unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             closedPort = closed.getLocalPort();
         }
@@ -105,13 +110,13 @@ class ClientFaultsIT {
 
     @AfterAll
     static void stop() throws Exception {
-        silent.close();
+        unresponsive.close();
         expired.close();
         plaintext.close();
         gateway.close();
     }
 
-    /** The directory of a caller, and the address where it looks for the gateway. */
+    /** A client's credentials directory and gateway address. Both are valid until a test injects a fault. */
     private static final class Caller {
         final Path directory;
         String target = gateway.target();
@@ -119,7 +124,7 @@ class ClientFaultsIT {
 
         Caller(Path directory) throws Exception {
             this.directory = Files.createDirectories(directory);
-            member(files.alpha.node(4));
+            useCredentialsOf(files.alpha.node(4));
             write("ca.pem", Files.readString(files.certs.dir().resolve("gateway/ca.pem")));
         }
 
@@ -127,17 +132,17 @@ class ClientFaultsIT {
             Files.writeString(directory.resolve(file), content);
         }
 
-        void member(Member member) throws Exception {
-            write("cert.pem", member.credential().certificatePem());
-            write("key.pem", member.credential().keyPem());
-            write("token.jwt", member.token());
+        void useCredentialsOf(DevCredentials credentials) throws Exception {
+            write("cert.pem", credentials.credential().certificatePem());
+            write("key.pem", credentials.credential().keyPem());
+            write("token.jwt", credentials.token());
         }
 
-        void certificate(UnaryOperator<CertificateSpec> change) throws Exception {
-            member(files.alpha.mint(change.apply(files.alpha.nodeSpec(4))));
+        void useCertificate(UnaryOperator<CertificateSpec> change) throws Exception {
+            useCredentialsOf(files.alpha.mint(change.apply(files.alpha.nodeSpec(4))));
         }
 
-        void token(UnaryOperator<TokenSpec> change) throws Exception {
+        void useToken(UnaryOperator<TokenSpec> change) throws Exception {
             write(
                     "token.jwt",
                     files.alpha
@@ -148,62 +153,68 @@ class ClientFaultsIT {
         }
     }
 
-    private interface Preparation {
+    private interface FaultSetup {
         void apply(Caller caller) throws Exception;
     }
 
     private enum Fault {
         GATEWAY_DOWN(true, caller -> caller.target = "localhost:" + closedPort, "TARGET", "refused"),
-        UNKNOWN_NAME(true, caller -> caller.target = "nowhere.invalid:8090", "nowhere.invalid", "not known here"),
-        NO_ANSWER(
+        UNKNOWN_NAME(true, caller -> caller.target = "nowhere.invalid:8090", "nowhere.invalid", "cannot be resolved"),
+        NO_RESPONSE(
                 true,
-                caller -> caller.target = "localhost:" + silent.getLocalPort(),
+                caller -> caller.target = "localhost:" + unresponsive.getLocalPort(),
                 "TARGET",
-                "does not answer in time"),
+                "did not respond in time"),
         PLAINTEXT_PORT(false, caller -> caller.target = plaintext.target(), "TARGET", "does not speak TLS"),
         CONSOLE_PORT(
                 false,
                 caller -> caller.target =
-                        "localhost:" + URI.create(gateway.console()).getPort(),
+                        "localhost:" + URI.create(gateway.consoleUrl()).getPort(),
                 "TARGET",
-                "this is the console; nodes connect to"),
-        GATEWAY_OF_ANOTHER_CA(
+                "this is the web console's port; nodes must connect to"),
+        GATEWAY_CA_UNTRUSTED(
                 false,
-                caller ->
-                        caller.write("ca.pem", Files.readString(strangers.dir().resolve("gateway/ca.pem"))),
+                caller -> caller.write(
+                        "ca.pem", Files.readString(unrelatedCerts.dir().resolve("gateway/ca.pem"))),
                 "TARGET",
-                "shows a certificate of CA 'Rollcall development CA",
-                "FILES/ca.pem does not hold that CA"),
-        GATEWAY_OF_ANOTHER_NAME(
+                "presented a certificate issued by CA 'Rollcall development CA",
+                "FILES/ca.pem does not contain that CA"),
+        GATEWAY_NAME_MISMATCH(
                 false,
                 caller -> caller.serverName = "gateway.example",
                 "TARGET",
-                "shows a certificate for another name",
+                "presented a certificate for a different name",
                 "gateway.example"),
-        GATEWAY_CERTIFICATE_ENDED(
-                false, caller -> caller.target = expired.target(), "TARGET", "shows a certificate that ended at"),
+        GATEWAY_CERTIFICATE_EXPIRED(
+                false, caller -> caller.target = expired.target(), "TARGET", "presented a certificate that expired at"),
         CERTIFICATE_OF_ANOTHER_CA(
                 false,
-                caller -> caller.member(strangers.namespace("alpha").node(4)),
+                caller -> caller.useCredentialsOf(
+                        unrelatedCerts.namespace("alpha").node(4)),
                 "TARGET",
                 "refuses FILES/cert.pem (unknown ca)"),
         CERTIFICATE_OF_AN_UNKNOWN_NAMESPACE(
                 false,
-                caller -> caller.member(strangers.namespace("gamma").node(4)),
+                caller -> caller.useCredentialsOf(
+                        unrelatedCerts.namespace("gamma").node(4)),
                 "TARGET",
                 "refuses FILES/cert.pem (unknown ca)"),
-        CERTIFICATE_REVOKED(false, caller -> caller.member(revoked), "TARGET", "refuses FILES/cert.pem: it is revoked"),
-        CERTIFICATE_ENDED(
+        CERTIFICATE_REVOKED(
                 false,
-                caller -> caller.certificate(spec -> spec.validity(
+                caller -> caller.useCredentialsOf(revoked),
+                "TARGET",
+                "refuses FILES/cert.pem: the certificate is revoked"),
+        CERTIFICATE_EXPIRED(
+                false,
+                caller -> caller.useCertificate(spec -> spec.validity(
                         Instant.now().minusSeconds(7200), Instant.now().minusSeconds(3600))),
-                "FILES/cert.pem ended at",
-                "write a new one there"),
-        CERTIFICATE_TO_COME(
+                "FILES/cert.pem expired at",
+                "replace it with a new one"),
+        CERTIFICATE_NOT_YET_VALID(
                 false,
-                caller -> caller.certificate(spec -> spec.validity(
+                caller -> caller.useCertificate(spec -> spec.validity(
                         Instant.now().plusSeconds(3600), Instant.now().plusSeconds(7200))),
-                "FILES/cert.pem begins at",
+                "FILES/cert.pem is not valid until",
                 "clock"),
         CERTIFICATE_WITHOUT_IDENTITY(
                 false,
@@ -228,67 +239,73 @@ class ClientFaultsIT {
                 false,
                 caller ->
                         caller.write("key.pem", files.alpha.node(5).credential().keyPem()),
-                "FILES/key.pem is not the key of FILES/cert.pem"),
-        TOKEN_ENDED(
+                "FILES/key.pem does not match FILES/cert.pem"),
+        TOKEN_EXPIRED(
                 false,
-                caller -> caller.token(spec -> spec.issuedAt(Instant.now().minusSeconds(7200))
+                caller -> caller.useToken(spec -> spec.issuedAt(Instant.now().minusSeconds(7200))
                         .expiresAt(Instant.now().minusSeconds(3600))),
-                "FILES/token.jwt ended at",
-                "write a new one there"),
+                "FILES/token.jwt expired at",
+                "replace it with a new one"),
         TOKEN_OF_ANOTHER_NODE(
                 false,
                 caller -> caller.write("token.jwt", files.alpha.node(5).token()),
                 "FILES/token.jwt is bound to another certificate"),
         TOKEN_FOR_ANOTHER_AUDIENCE(
                 false,
-                caller -> caller.token(spec -> spec.audience("elsewhere")),
+                caller -> caller.useToken(spec -> spec.audience("elsewhere")),
                 "TARGET",
-                "refuses FILES/token.jwt (TOKEN_FOREIGN)",
+                "refuses FILES/token.jwt (TOKEN_INVALID)",
                 "expected: rollcall-gateway"),
         TOKEN_OF_ANOTHER_ISSUER(
                 false,
-                caller -> caller.token(spec -> spec.header("kid", "strange")),
+                caller -> caller.useToken(spec -> spec.header("kid", "unknown")),
                 "TARGET",
                 "refuses FILES/token.jwt (TOKEN_"),
-        NO_TOKEN(false, caller -> caller.write("token.jwt", "\n"), "FILES/token.jwt holds no token");
+        NO_TOKEN(false, caller -> caller.write("token.jwt", "\n"), "FILES/token.jwt does not contain a token");
 
         final boolean isTransient;
-        final Preparation preparation;
-        final List<String> told;
+        final FaultSetup setup;
+        final List<String> expectedFragments;
 
-        /** @param told what the message has, where TARGET and FILES stand for the caller's */
-        Fault(boolean isTransient, Preparation preparation, String... told) {
+        /**
+         * Defines a fault and its expected error message.
+         *
+         * @param expectedFragments fragments that the message must contain; TARGET and FILES are placeholders for the
+         *     caller's gateway address and credentials directory
+         */
+        Fault(boolean isTransient, FaultSetup setup, String... expectedFragments) {
             this.isTransient = isTransient;
-            this.preparation = preparation;
-            this.told = List.of(told);
+            this.setup = setup;
+            this.expectedFragments = List.of(expectedFragments);
         }
     }
 
     @ParameterizedTest
     @EnumSource
     @Timeout(180)
-    void eachFault_isNamed_withTheGatewayAndTheFileToMend(Fault fault, @TempDir Path own) throws Exception {
-        Caller caller = new Caller(own.resolve("files"));
-        fault.preparation.apply(caller);
-        Function<String, String> filled = text ->
+    void eachFault_isReported_withTheGatewayAndTheFileToFix(Fault fault, @TempDir Path testDir) throws Exception {
+        Caller caller = new Caller(testDir.resolve("files"));
+        fault.setup.apply(caller);
+        Function<String, String> fillPlaceholders = text ->
                 text.replace("TARGET", "gateway " + caller.target).replace("FILES", caller.directory.toString());
-        String[] expected = fault.told.stream().map(filled).toArray(String[]::new);
+        String[] expected =
+                fault.expectedFragments.stream().map(fillPlaceholders).toArray(String[]::new);
 
         List<LogRecord> logged = new CopyOnWriteArrayList<>();
-        Handler handler = new Recorder(logged);
-        JUL.addHandler(handler);
+        Handler handler = new RecordingHandler(logged);
+        ROOT_LOGGER.addHandler(handler);
         Throwable failure = catchThrowable(() -> call(caller, fault.isTransient));
-        JUL.removeHandler(handler);
+        ROOT_LOGGER.removeHandler(handler);
 
         System.out.println(fault + ": " + failure.getMessage());
         assertThat(failure).hasMessageContainingAll(expected);
         assertThat(isTransient(failure)).isEqualTo(fault.isTransient);
-        assertThat(logged.stream().filter(ClientFaultsIT::isOfTheClient).map(LogRecord::getMessage))
+        assertThat(logged.stream().filter(ClientFaultsIT::isFromClient).map(LogRecord::getMessage))
                 .as("gRPC's own log")
                 .isEmpty();
 
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter doctorOutput = new StringWriter();
+        PrintWriter out = new PrintWriter(doctorOutput, true);
         List<String> doctor = new ArrayList<>(List.of(
                 "doctor",
                 "--timeout",
@@ -300,34 +317,45 @@ class ClientFaultsIT {
         if (!caller.serverName.isEmpty()) {
             doctor.addAll(List.of("--server-name", caller.serverName));
         }
-        assertThat(Main.run(out, out, doctor.toArray(String[]::new))).isEqualTo(TO_MEND);
-        String mend = said.toString()
+        assertThat(Main.run(out, out, doctor.toArray(String[]::new))).isEqualTo(EXIT_PROBLEM_FOUND);
+        String problemLine = doctorOutput
+                .toString()
                 .lines()
-                .filter(line -> line.startsWith("MEND  "))
+                .filter(line -> line.startsWith("FAIL  "))
                 .findFirst()
                 .orElse("");
-        System.out.println(mend);
-        assertThat(mend).contains(toMend(fault, caller));
+        System.out.println(problemLine);
+        assertThat(problemLine).contains(expectedInDoctorOutput(fault, caller));
     }
 
-    /** The files that are at fault, or else the gateway's host. */
-    private static List<String> toMend(Fault fault, Caller caller) {
+    /**
+     * Returns the strings that {@code doctor} must print: the paths of the faulty files, or the gateway's host name if
+     * no file is at fault.
+     */
+    private static List<String> expectedInDoctorOutput(Fault fault, Caller caller) {
         List<String> files = Pattern.compile("FILES/\\w+\\.\\w+")
-                .matcher(String.join(" ", fault.told))
+                .matcher(String.join(" ", fault.expectedFragments))
                 .results()
                 .map(file -> file.group().replace("FILES", caller.directory.toString()))
                 .toList();
         return files.isEmpty() ? List.of(caller.target.substring(0, caller.target.lastIndexOf(':'))) : files;
     }
 
-    /** The servers in this JVM log the same failed connections, and gRPC logs channels that earlier tests have leaked. */
-    private static boolean isOfTheClient(LogRecord logged) {
+    /**
+     * Returns whether the log record comes from the client under test. Records from the gRPC servers in this JVM are
+     * excluded, because the servers log the same connection failures as the client. Warnings about gRPC channels that
+     * earlier tests did not close are also excluded.
+     */
+    private static boolean isFromClient(LogRecord logged) {
         String logger = String.valueOf(logged.getLoggerName());
         return !logger.contains("Server") && !logger.endsWith("OrphanWrapper");
     }
 
-    /** An outage would be tried again for as long as a registration is patient. */
-    private static void call(Caller caller, boolean isOnce) {
+    /**
+     * Tries to register a node. If {@code singleAttempt} is set, makes one GetStats call instead. Tests of transient
+     * faults use that option, because a registration would keep retrying until its timeout.
+     */
+    private static void call(Caller caller, boolean singleAttempt) {
         GatewayClientBuilder builder = GatewayClient.builder()
                 .target(caller.target)
                 .credentials(NodeCredentials.fromDirectory(caller.directory))
@@ -336,36 +364,39 @@ class ClientFaultsIT {
             builder.serverName(caller.serverName);
         }
         try (GatewayClient client = builder.build()) {
-            if (isOnce) {
+            if (singleAttempt) {
                 client.stats();
             } else {
-                client.register(NodeDescription.of("10.0.0.4", 5000), new SessionListener() {}, PATIENCE);
+                client.register(NodeDescription.of("10.0.0.4", 5000), new SessionListener() {}, REGISTER_TIMEOUT);
             }
         }
     }
 
-    /** The deadline is short only where the test expects it to expire. */
+    /**
+     * Returns the call deadline in seconds. The deadline is short if the caller connects to the unresponsive test
+     * server, because that call is expected to time out. Otherwise it is long.
+     */
     private static int deadlineSeconds(Caller caller) {
-        return caller.target.endsWith(":" + silent.getLocalPort()) ? 1 : 60;
+        return caller.target.endsWith(":" + unresponsive.getLocalPort()) ? 1 : 60;
     }
 
     private static boolean isTransient(Throwable failure) {
         return !(failure instanceof CredentialsException) && ((GatewayException) failure).isTransient();
     }
 
-    /** Keeps what would be printed where nobody has configured {@code java.util.logging}. */
-    private static final class Recorder extends Handler {
+    /** Records the messages that the default {@code java.util.logging} configuration would print. */
+    private static final class RecordingHandler extends Handler {
         private final List<LogRecord> logged;
 
-        Recorder(List<LogRecord> logged) {
+        RecordingHandler(List<LogRecord> logged) {
             this.logged = logged;
             setLevel(Level.INFO);
         }
 
         @Override
-        public void publish(LogRecord line) {
-            if (isLoggable(line)) {
-                logged.add(line);
+        public void publish(LogRecord logRecord) {
+            if (isLoggable(logRecord)) {
+                logged.add(logRecord);
             }
         }
 

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line against the real gateway. The tests use different nodes and namespaces. */
+/** Tests the client CLI against a real gateway. The tests share the gateway but use different nodes and namespaces. */
 @ExtendWith(GrpcLogLevel.class)
 class CommandLineIT {
-    private static final int DONE = 0;
-    private static final int REFUSED = 1;
-    private static final int USAGE = 2;
-    private static final int UNREACHED = 3;
-    private static final int CREDENTIALS = 4;
-    private static final int NONE = 5;
-    private static final int TO_MEND = 6;
+    private static final int EXIT_OK = 0;
+    private static final int EXIT_REFUSED = 1;
+    private static final int EXIT_USAGE = 2;
+    private static final int EXIT_UNREACHABLE = 3;
+    private static final int EXIT_CREDENTIALS = 4;
+    private static final int EXIT_NOT_FOUND = 5;
+    private static final int EXIT_PROBLEM_FOUND = 6;
 
     @TempDir
     private static Path dir;
@@ -44,7 +44,7 @@ class CommandLineIT {
     @BeforeAll
     static void start() throws Exception {
         gateway = GatewayBuilder.in(dir)
-                .nodes(Stream.of("alpha:1-5", "beta:1-2", "gamma:1-2")
+                .nodes(Stream.of("alpha:1-5", "beta:1-2", "gamma:1-2", "delta:1-1")
                         .map(NodeRange::parse)
                         .toList())
                 .options(LongLeases.withHeartbeatInterval("500ms"))
@@ -64,15 +64,15 @@ class CommandLineIT {
         return gateway.certs().dir().resolve(namespace).resolve("operator-admin");
     }
 
-    /** A command that runs on a thread of this JVM, which costs far less than a process. */
+    /** A CLI command that runs on a thread in this JVM, which is much faster than starting a new process. */
     private static final class Command implements AutoCloseable {
         private final StringWriter output = new StringWriter();
         private final FutureTask<Integer> result;
         private final Thread thread;
 
         Command(String... arguments) {
-            PrintWriter both = new PrintWriter(output, true);
-            result = new FutureTask<>(() -> Main.run(both, both, arguments));
+            PrintWriter outAndErr = new PrintWriter(output, true);
+            result = new FutureTask<>(() -> Main.run(outAndErr, outAndErr, arguments));
             thread = new Thread(result, "command " + arguments[0]);
             thread.start();
         }
@@ -114,26 +114,29 @@ class CommandLineIT {
         }
     }
 
-    /** Runs a command that takes no gateway options. */
-    private static String offline(String argument) throws Exception {
+    /** Runs a command that does not contact a gateway, and returns its output. */
+    private static String runOffline(String argument) throws Exception {
         try (Command command = new Command(argument)) {
-            return String.join("\n", command.awaitExit(DONE));
+            return String.join("\n", command.awaitExit(EXIT_OK));
         }
     }
 
-    private static String text(int exitCode, Path credentials, String... arguments) throws Exception {
+    private static String runForOutput(int exitCode, Path credentials, String... arguments) throws Exception {
         return String.join("\n", run(exitCode, credentials, arguments));
     }
 
-    /** Runs the packaged command in a process. */
-    private static String program(int exitCode, String... arguments) throws InterruptedException {
+    /** Runs the packaged CLI in a separate process, checks its exit code and returns its output. */
+    private static String runAsProcess(int exitCode, String... arguments) throws InterruptedException {
         try (ChildProcess command = gateway.commandLine(node("alpha", 1), arguments)) {
             assertThat(command.exitCode()).as("%s", command.lines()).isEqualTo(exitCode);
             return String.join("\n", command.lines());
         }
     }
 
-    /** Starts a watch that exits after three changes, and waits for its snapshot. */
+    /**
+     * Starts a {@code watch} command that exits after three changes, and waits until it has printed its initial
+     * snapshot.
+     */
     private static Command watch(Path credentials) {
         Command watch = command(credentials, "watch", "--json", "--count", "3");
         watch.awaitLine("{\"event\":\"snapshot\"");
@@ -141,130 +144,152 @@ class CommandLineIT {
     }
 
     @Test
-    void aNodeJoins_leads_isSeen_andIsRemoved() throws Exception {
-        Path one = node("alpha", 1);
-        assertThat(text(NONE, one, "leader")).isEqualTo("no leader is known");
-        assertThat(text(USAGE, one, "report-leader", "1")).contains("node 1 is not registered");
+    void aNode_joins_becomesLeader_isListed_andIsRemoved() throws Exception {
+        Path node1 = node("alpha", 1);
+        assertThat(runForOutput(EXIT_NOT_FOUND, node1, "leader")).isEqualTo("no leader");
+        assertThat(runForOutput(EXIT_USAGE, node1, "report-leader", "1")).contains("node 1 is not registered");
         try (Command watch = watch(node("alpha", 2));
-                Command join = command(one, "join", "--node-id", "1", "--ip", "10.0.0.1", "--metadata", "zone=a")) {
-            join.awaitLine("node 1 is registered in epoch 1: found the cluster");
-            join.awaitLine("registered until interrupted");
-            assertThat(run(DONE, one, "nodes"))
+                Command join = command(node1, "join", "--node-id", "1", "--ip", "10.0.0.1", "--metadata", "zone=a")) {
+            join.awaitLine("node 1 registered in epoch 1 as the bootstrap node");
+            join.awaitLine("staying registered");
+            assertThat(run(EXIT_OK, node1, "nodes"))
                     .hasSize(2)
                     .last()
                     .asString()
                     .contains("leader", "active", "10.0.0.1:5000", "raft,gossip,test");
-            assertThat(text(DONE, one, "nodes", "--json"))
+            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--json"))
                     .contains("\"node\":1", "\"zone\":\"a\"", "\"is_leader\":true");
-            assertThat(text(DONE, one, "mesh")).endsWith("10.0.0.1:5000  are told");
-            assertThat(text(DONE, one, "nodes", "--format", "{host} n{node} {metadata.zone} {address} {status} $1"))
+            assertThat(runForOutput(EXIT_OK, node1, "xds")).endsWith("10.0.0.1:5000  published");
+            assertThat(runForOutput(
+                            EXIT_OK,
+                            node1,
+                            "nodes",
+                            "--format",
+                            "{host} n{node} {metadata.zone} {address} {status} $1"))
                     .isEqualTo("10.0.0.1 n1 a 10.0.0.1:5000 active $1");
-            assertThat(text(DONE, one, "nodes", "--format", "{metadata.none}")).isEmpty();
-            assertThat(text(DONE, one, "nodes", "--format", "{node}", "--capability", "raft"))
-                    .isEqualTo("1");
-            assertThat(text(DONE, one, "nodes", "--format", "{node}", "--capability", "disk"))
+            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--format", "{metadata.none}"))
                     .isEmpty();
-            assertThat(text(USAGE, one, "nodes", "--format", "{id}")).contains("--format: {id} (expected: ");
-            assertThat(text(DONE, one, "report-leader", "1", "--term", "3")).startsWith("accepted");
-            assertThat(text(DONE, node("alpha", 2), "leader")).isEqualTo("node 1 at 10.0.0.1:5000, term 3");
-            assertThat(text(REFUSED, one, "report-leader", "1", "--term", "2")).startsWith("refused: ");
-            assertThat(text(DONE, one, "stats"))
-                    .contains("1 (1 active, 0 of them suspected; 0 failed)", "leader      node 1");
-            assertThat(text(TO_MEND, one, "doctor", "--register")).contains("MEND  registration: node 1 is live");
+            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--format", "{node}", "--capability", "raft"))
+                    .isEqualTo("1");
+            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--format", "{node}", "--capability", "disk"))
+                    .isEmpty();
+            assertThat(runForOutput(EXIT_USAGE, node1, "nodes", "--format", "{id}"))
+                    .contains("--format: unknown placeholder {id} (expected: ");
+            assertThat(runForOutput(EXIT_OK, node1, "report-leader", "1", "--term", "3"))
+                    .startsWith("accepted");
+            assertThat(runForOutput(EXIT_OK, node("alpha", 2), "leader")).isEqualTo("node 1 at 10.0.0.1:5000, term 3");
+            assertThat(runForOutput(EXIT_REFUSED, node1, "report-leader", "1", "--term", "2"))
+                    .startsWith("refused: ");
+            assertThat(runForOutput(EXIT_OK, node1, "stats"))
+                    .contains("1 (1 active, including 0 suspected; 0 failed)", "leader          node 1");
+            assertThat(runForOutput(EXIT_PROBLEM_FOUND, node1, "doctor", "--register"))
+                    .contains("FAIL  registration: node 1 is running");
 
-            assertThat(text(REFUSED, node("alpha", 2), "remove", "1")).contains("PERMISSION_DENIED");
-            assertThat(text(DONE, operator("alpha"), "remove", "1")).isEqualTo("node 1 is removed");
-            join.awaitExit(REFUSED);
-            assertThat(text(NONE, operator("alpha"), "remove", "1")).isEqualTo("there is no node 1");
-            assertThat(watch.awaitExit(DONE))
+            assertThat(runForOutput(EXIT_REFUSED, node("alpha", 2), "remove", "1"))
+                    .contains("PERMISSION_DENIED");
+            assertThat(runForOutput(EXIT_OK, operator("alpha"), "remove", "1")).isEqualTo("node 1 removed");
+            join.awaitExit(EXIT_REFUSED);
+            assertThat(runForOutput(EXIT_NOT_FOUND, operator("alpha"), "remove", "1"))
+                    .isEqualTo("node 1 not found");
+            assertThat(watch.awaitExit(EXIT_OK))
                     .filteredOn(line -> line.startsWith("{\"event\":\"node\""))
                     .hasSize(1);
         }
     }
 
     @Test
-    void anInterruptedJoin_leaves() throws Exception {
+    void anInterruptedJoin_deregistersTheNode() throws Exception {
         try (ChildProcess join =
                 gateway.commandLine(node("beta", 1), "join", "--json", "--timeout", "60", "--ip", "node-1.example")) {
             join.awaitLine("{\"event\":\"registered\",\"node\":1,\"bootstrap\":true");
-            assertThat(run(DONE, node("beta", 2), "nodes")).hasSize(2);
-            assertThat(text(DONE, node("beta", 2), "mesh")).endsWith("are not told: registered by host name");
-            assertThat(text(DONE, node("beta", 2), "mesh", "--json"))
-                    .contains("\"left_out\":\"registered by host name\"");
+            assertThat(run(EXIT_OK, node("beta", 2), "nodes")).hasSize(2);
+            assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds"))
+                    .endsWith("excluded: registered without an IP address");
+            assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "--json"))
+                    .contains("\"exclusion_reason\":\"registered without an IP address\"");
             join.terminate();
-            assertThat(run(DONE, node("beta", 2), "nodes"))
-                    .as("only the header")
+            assertThat(run(EXIT_OK, node("beta", 2), "nodes"))
+                    .as("the node table contains only its header")
                     .hasSize(1);
         }
     }
 
     @Test
-    void anOperatorResetsTheBootstrap_andNobodyElse() throws Exception {
-        assertThat(text(REFUSED, node("alpha", 3), "reset-bootstrap", "--reason", "a trial"))
+    void resetBootstrap_isAllowedOnlyForOperators() throws Exception {
+        assertThat(runForOutput(EXIT_REFUSED, node("delta", 1), "reset-bootstrap", "--reason", "a test"))
                 .contains("PERMISSION_DENIED");
-        assertThat(text(USAGE, operator("alpha"), "reset-bootstrap")).contains("--reason");
-        assertThat(text(DONE, operator("alpha"), "reset-bootstrap", "--reason", "a trial", "--force", "--json"))
+        assertThat(runForOutput(EXIT_USAGE, operator("delta"), "reset-bootstrap"))
+                .contains("--reason");
+        assertThat(runForOutput(
+                        EXIT_OK, operator("delta"), "reset-bootstrap", "--reason", "a test", "--force", "--json"))
                 .contains("\"epoch\":");
     }
 
     @Test
-    void doctor_findsNothing_whereAllIsWell() throws Exception {
-        assertThat(text(TO_MEND, node("gamma", 1), "doctor", "--register"))
-                .contains("MEND  registration: the cluster is not founded yet");
-        try (Command founder = command(node("gamma", 2), "join")) {
-            founder.awaitLine("registered until interrupted");
-            assertThat(text(DONE, node("gamma", 2), "report-leader", "2", "--term", "1"))
+    void doctor_reportsNoProblems_forAHealthySetup() throws Exception {
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, node("gamma", 1), "doctor", "--register"))
+                .contains("FAIL  registration: not tested because the cluster is not bootstrapped yet");
+        try (Command bootstrapNode = command(node("gamma", 2), "join")) {
+            bootstrapNode.awaitLine("staying registered");
+            assertThat(runForOutput(EXIT_OK, node("gamma", 2), "report-leader", "2", "--term", "1"))
                     .startsWith("accepted");
-            List<String> steps = run(DONE, node("gamma", 1), "doctor", "--register");
+            assertThat(runForOutput(EXIT_REFUSED, operator("gamma"), "reset-bootstrap", "--reason", "a test"))
+                    .endsWith("1 node is still running. Stop it, or pass --force.");
+            List<String> steps = run(EXIT_OK, node("gamma", 1), "doctor", "--register");
             assertThat(steps).hasSize(8).allSatisfy(step -> assertThat(step).startsWith("ok    "));
             assertThat(steps).last().asString().contains("node 1 was registered in epoch");
-            assertThat(run(DONE, node("gamma", 2), "nodes"))
-                    .as("the header and the founder")
+            assertThat(run(EXIT_OK, node("gamma", 2), "nodes"))
+                    .as("the node table contains only its header and the bootstrap node")
                     .hasSize(2);
         }
     }
 
     @Test
-    void whatIsWrong_isNamed_byEachCommand_andByDoctor(@TempDir Path other) throws Exception {
-        DevCerts strangers = DevCerts.in(other.resolve("certs"));
-        strangers.issue(NodeRange.parse("alpha:4-4"));
-        Path stranger = copyOf(strangers.dir().resolve("alpha/node-4"), other.resolve("stranger"));
-        Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), stranger.resolve("ca.pem"));
-        String refused = "gateway " + gateway.target() + " refuses " + stranger.resolve("cert.pem");
-        assertThat(text(CREDENTIALS, stranger, "nodes")).contains(refused);
-        assertThat(text(TO_MEND, stranger, "doctor")).contains("MEND  TLS: " + refused);
+    void setupErrors_areReportedByCommandsAndByDoctor(@TempDir Path testDir) throws Exception {
+        DevCerts unrelatedCerts = DevCerts.in(testDir.resolve("certs"));
+        unrelatedCerts.issue(NodeRange.parse("alpha:4-4"));
+        Path untrustedClient =
+                copyOf(unrelatedCerts.dir().resolve("alpha/node-4"), testDir.resolve("untrusted-client"));
+        Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), untrustedClient.resolve("ca.pem"));
+        String refused = "gateway " + gateway.target() + " refuses " + untrustedClient.resolve("cert.pem");
+        assertThat(runForOutput(EXIT_CREDENTIALS, untrustedClient, "nodes")).contains(refused);
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, untrustedClient, "doctor")).contains("FAIL  TLS: " + refused);
 
-        Path deceived = copyOf(node("alpha", 4), other.resolve("deceived"));
-        Path ca = deceived.resolve("ca.pem");
-        Files.copy(strangers.dir().resolve("gateway/ca.pem"), ca);
-        String untrusted = ca + " does not hold that CA";
-        assertThat(text(CREDENTIALS, deceived, "nodes"))
-                .contains("gateway " + gateway.target() + " shows a certificate of CA '", untrusted);
-        assertThat(text(TO_MEND, deceived, "doctor")).contains("MEND  TLS: ", untrusted);
+        Path wrongCa = copyOf(node("alpha", 4), testDir.resolve("wrong-ca"));
+        Path ca = wrongCa.resolve("ca.pem");
+        Files.copy(unrelatedCerts.dir().resolve("gateway/ca.pem"), ca);
+        String untrusted = ca + " does not contain that CA";
+        assertThat(runForOutput(EXIT_CREDENTIALS, wrongCa, "nodes"))
+                .contains(
+                        "gateway " + gateway.target() + " is not trusted: it presented a certificate issued by CA '",
+                        untrusted);
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, wrongCa, "doctor")).contains("FAIL  TLS: ", untrusted);
 
-        Path mixed = copyOf(node("alpha", 4), other.resolve("mixed"));
+        Path mixed = copyOf(node("alpha", 4), testDir.resolve("mixed"));
         Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), mixed.resolve("ca.pem"));
         Files.delete(mixed.resolve("token.jwt"));
         Files.copy(node("alpha", 5).resolve("token.jwt"), mixed.resolve("token.jwt"));
-        String unfit = mixed.resolve("token.jwt") + " is bound to another certificate";
-        assertThat(text(CREDENTIALS, mixed, "nodes")).contains(unfit);
-        assertThat(text(TO_MEND, mixed, "doctor")).contains("MEND  files: " + unfit);
+        String tokenMismatch = mixed.resolve("token.jwt") + " is bound to another certificate";
+        assertThat(runForOutput(EXIT_CREDENTIALS, mixed, "nodes")).contains(tokenMismatch);
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, mixed, "doctor")).contains("FAIL  files: " + tokenMismatch);
         Files.delete(mixed.resolve("key.pem"));
-        assertThat(text(CREDENTIALS, mixed, "nodes"))
+        assertThat(runForOutput(EXIT_CREDENTIALS, mixed, "nodes"))
                 .contains(mixed.resolve("key.pem").toString());
-        assertThat(text(TO_MEND, mixed, "doctor"))
-                .contains("MEND  files: ", mixed.resolve("key.pem").toString());
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, mixed, "doctor"))
+                .contains("FAIL  files: ", mixed.resolve("key.pem").toString());
 
-        Path well = node("alpha", 4);
-        assertThat(text(UNREACHED, well, "nodes", "--target", "127.0.0.1:1"))
+        Path valid = node("alpha", 4);
+        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "nodes", "--target", "127.0.0.1:1"))
                 .contains("gateway 127.0.0.1:1: ", "refused");
-        assertThat(text(TO_MEND, well, "doctor", "--target", "127.0.0.1:1")).contains("MEND  connection: 127.0.0.1:1");
-        assertThat(text(UNREACHED, well, "nodes", "--target", "nowhere.invalid"))
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "127.0.0.1:1"))
+                .contains("FAIL  connection: 127.0.0.1:1");
+        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "nodes", "--target", "nowhere.invalid"))
                 .contains("nowhere.invalid");
-        assertThat(text(TO_MEND, well, "doctor", "--target", "nowhere.invalid"))
-                .contains("MEND  name: nowhere.invalid");
-        assertThat(text(USAGE, well, "nodes", "--tarbet", "x")).contains("--tarbet", "--help");
-        assertThat(text(USAGE, well, "join", "--node-id", "5")).contains("--node-id: 5 (expected: 4");
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "nowhere.invalid"))
+                .contains("FAIL  DNS: nowhere.invalid");
+        assertThat(runForOutput(EXIT_USAGE, valid, "nodes", "--tarbet", "x")).contains("--tarbet", "--help");
+        assertThat(runForOutput(EXIT_USAGE, valid, "join", "--node-id", "5"))
+                .contains("--node-id is 5, but", "belongs to node 4");
     }
 
     private static Path copyOf(Path from, Path to) throws Exception {
@@ -276,20 +301,20 @@ class CommandLineIT {
     }
 
     @Test
-    void help_namesTheExitCodes_andTheVersionIsTheJars() throws Exception {
-        assertThat(offline("--help")).contains("the gateway refused the call", "reset-bootstrap", "doctor");
-        assertThat(program(DONE, "--version")).matches("rollcall [0-9]+\\.[0-9]+\\..*");
-        assertThat(text(DONE, dir, "doctor", "--help")).contains("6", "doctor found something to mend");
+    void help_listsTheExitCodes_andVersionPrintsTheJarVersion() throws Exception {
+        assertThat(runOffline("--help")).contains("the gateway refused the call", "reset-bootstrap", "doctor");
+        assertThat(runAsProcess(EXIT_OK, "--version")).matches("rollcall [0-9]+\\.[0-9]+\\..*");
+        assertThat(runForOutput(EXIT_OK, dir, "doctor", "--help")).contains("6", "doctor found a problem");
     }
 
     @Test
     void theProcess_exitsWithTheCodeOfItsCommand() throws Exception {
-        assertThat(program(USAGE, "leader", "--tarbet", "x")).contains("--tarbet");
+        assertThat(runAsProcess(EXIT_USAGE, "leader", "--tarbet", "x")).contains("--tarbet");
     }
 
     @Test
-    void completion_isThatOfBash() throws Exception {
-        Path script = Files.writeString(dir.resolve("completion"), offline("completion"));
+    void theCompletionScript_worksInBash() throws Exception {
+        Path script = Files.writeString(dir.resolve("completion"), runOffline("completion"));
         Process bash = new ProcessBuilder(
                         "bash",
                         "-c",

@@ -20,16 +20,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running cluster does not need its gateway: the demo's nodes, each a process, keep their leader without it. */
+/**
+ * Tests that a running cluster does not depend on the gateway. A cluster of demo nodes must keep its leader while the
+ * gateway is down.
+ */
 class DemoClusterIT {
     private static final int NODES = 2;
-    private static final String OUTAGE = ": has trouble with the gateway";
-    private static final String RECOVERED = ": is heard by the gateway again";
+    private static final String OUTAGE = ": gateway unavailable, retrying";
+    private static final String RECOVERED = ": reconnected to the gateway";
 
     @TempDir
     private Path dir;
 
-    private static GatewayClient witness(RunningGateway gateway) {
+    private static GatewayClient newObserver(RunningGateway gateway) {
         return GatewayClient.builder()
                 .target(gateway.target())
                 .credentials(NodeCredentials.fromDirectory(
@@ -43,37 +46,41 @@ class DemoClusterIT {
                 .reduce("", (earlier, later) -> later);
     }
 
-    /** @param away the minimum duration of the outage */
-    private void withoutItsGateway(GatewayBuilder builder, Callable<RunningGateway> start, Duration away)
+    /**
+     * Starts a cluster, stops and restarts its gateway, and asserts that the leader and the sessions are unchanged.
+     *
+     * @param minOutage the minimum duration of the outage
+     */
+    private void assertClusterSurvivesOutage(GatewayBuilder builder, Callable<RunningGateway> start, Duration minOutage)
             throws Exception {
         List<ChildProcess> nodes = new ArrayList<>();
         try {
             Leadership before;
             try (RunningGateway gateway = start.call();
-                    GatewayClient witness = witness(gateway)) {
+                    GatewayClient observer = newObserver(gateway)) {
                 for (int id = 1; id <= NODES; id++) {
                     nodes.add(gateway.demoNode("alpha", id));
                 }
                 await().ignoreExceptions()
-                        .until(() -> witness.leader().term() > 0
-                                && witness.nodes().nodes().size() == NODES);
-                before = witness.leader();
+                        .until(() -> observer.leader().term() > 0
+                                && observer.nodes().nodes().size() == NODES);
+                before = observer.leader();
                 builder.port(gateway.port());
             }
-            long gone = System.nanoTime();
-            await().atMost(away.plus(JvmSetup.TIMEOUT))
-                    .failFast("a node ended", () -> !nodes.stream().allMatch(ChildProcess::isAlive))
-                    .until(() -> System.nanoTime() - gone > away.toNanos()
+            long stoppedAtNanos = System.nanoTime();
+            await().atMost(minOutage.plus(JvmSetup.TIMEOUT))
+                    .failFast("a node process exited", () -> !nodes.stream().allMatch(ChildProcess::isAlive))
+                    .until(() -> System.nanoTime() - stoppedAtNanos > minOutage.toNanos()
                             && nodes.stream().allMatch(node -> lastEvent(node).contains(OUTAGE)));
             try (RunningGateway gateway = start.call();
-                    GatewayClient witness = witness(gateway)) {
+                    GatewayClient observer = newObserver(gateway)) {
                 await().until(() ->
                         nodes.stream().allMatch(node -> lastEvent(node).endsWith(RECOVERED)));
-                Leadership after = witness.leader();
+                Leadership after = observer.leader();
                 assertThat(after.leader().map(Node::id))
                         .isEqualTo(before.leader().map(Node::id));
                 assertThat(after.term()).isEqualTo(before.term());
-                assertThat(witness.nodes().nodes()).hasSize(NODES);
+                assertThat(observer.nodes().nodes()).hasSize(NODES);
                 assertThat(nodes).allSatisfy(node -> assertThat(node.lines())
                         .filteredOn(line -> line.contains(": registered"))
                         .hasSize(1));
@@ -86,7 +93,7 @@ class DemoClusterIT {
     @Test
     void aClusterKeepsItsLeader_whileItsGatewayRestarts() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options(LongLeases.withHeartbeatInterval("500ms"));
-        withoutItsGateway(builder, builder::start, Duration.ZERO);
+        assertClusterSurvivesOutage(builder, builder::start, Duration.ZERO);
     }
 
     @Test
@@ -94,6 +101,6 @@ class DemoClusterIT {
     @Tag("alone")
     void aClusterKeepsItsLeader_whileItsKilledGatewayIsDownForManyNodeTimeouts() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options("--heartbeat-interval", "1s", "--node-timeout", "8s");
-        withoutItsGateway(builder, builder::startProcess, Duration.ofMinutes(1));
+        assertClusterSurvivesOutage(builder, builder::startProcess, Duration.ofMinutes(1));
     }
 }

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Demo nodes in their own processes replace a leader that was killed. ElectionTest checks the rules of the election. */
+/**
+ * Tests that demo node processes elect a new leader after the leader is killed. ElectionTest covers the election rules.
+ */
 @Tag("long")
 class DemoFailoverIT {
     private static final int NODES = 3;
@@ -25,7 +27,7 @@ class DemoFailoverIT {
         List<ChildProcess> nodes = new ArrayList<>();
         try (InProcessGateway gateway =
                         InProcessGateway.start(dir, "--heartbeat-interval", "500ms", "--node-timeout", "6s");
-                GatewayClient witness = GatewayClient.builder()
+                GatewayClient observer = GatewayClient.builder()
                         .target(gateway.target())
                         .credentials(NodeCredentials.fromDirectory(
                                 gateway.certs().namespace("alpha").nodeDirectory(NODES + 1)))
@@ -33,19 +35,19 @@ class DemoFailoverIT {
             for (int id = 1; id <= NODES; id++) {
                 nodes.add(gateway.demoNode("alpha", id));
             }
-            await().ignoreExceptions().until(() -> witness.nodes().nodes().size() == NODES);
-            int first = awaitLeaderOtherThan(witness, 0);
+            await().ignoreExceptions().until(() -> observer.nodes().nodes().size() == NODES);
+            int first = awaitLeaderOtherThan(observer, 0);
             nodes.get(first - 1).kill();
-            awaitLeaderOtherThan(witness, first);
+            awaitLeaderOtherThan(observer, first);
         } finally {
             nodes.forEach(ChildProcess::close);
         }
     }
 
-    private static int awaitLeaderOtherThan(GatewayClient witness, int previous) {
+    private static int awaitLeaderOtherThan(GatewayClient observer, int previous) {
         return await("a new leader")
                 .ignoreExceptions()
-                .until(() -> witness.leader().leader().map(Node::id).filter(id -> id != previous), Optional::isPresent)
+                .until(() -> observer.leader().leader().map(Node::id).filter(id -> id != previous), Optional::isPresent)
                 .orElseThrow();
     }
 }

@@ -6,7 +6,10 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Enables gRPC's log for each test, and restores its level afterward. The CLI turns that log off for the whole JVM. */
+/**
+ * Enables gRPC logging during each test and restores the previous level afterward. This is needed because running the
+ * CLI in-process disables gRPC logging for the whole JVM.
+ */
 final class GrpcLogLevel implements BeforeEachCallback, AfterEachCallback {
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 

@@ -8,8 +8,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.SessionState;
 import io.rollcall.client.WatchListener;
-import io.rollcall.devcerts.Member;
-import io.rollcall.systemtests.harness.Calling;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -17,7 +16,8 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.Tenancy;
+import io.rollcall.systemtests.harness.StatsCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * How the Java client handles failures of its gateway. It is a member again within two heartbeat intervals after the
- * gateway has returned, and loses no heartbeat while one of its addresses serves. Only the long tests assert real times.
+ * Tests how the Java client handles gateway failures. The client's node must be a cluster member again within two
+ * heartbeat intervals after the gateway recovers. No heartbeat may fail while at least one gateway address works. Only
+ * the tests tagged {@code long} check the time limits.
  */
 class JavaClientIT {
     @TempDir
@@ -42,7 +43,7 @@ class JavaClientIT {
         return gateway.certs().namespace("alpha").nodeDirectory(node);
     }
 
-    private static GatewayClient witness(RunningGateway gateway) {
+    private static GatewayClient newObserver(RunningGateway gateway) {
         return GatewayClient.builder()
                 .target(gateway.target())
                 .credentials(NodeCredentials.fromDirectory(credentials(gateway, 2)))
@@ -55,8 +56,11 @@ class JavaClientIT {
                 .options(options);
     }
 
-    /** In memory the gateway forgets everything: the node registers again, and is not told to found a second cluster. */
-    private void aRestart(
+    /**
+     * Restarts the gateway and asserts that the node recovers. With the in-memory store, the restart loses all state,
+     * so the node must register again. That second registration must not make the node bootstrap a new cluster.
+     */
+    private void assertRecoversFromRestart(
             String store,
             GatewayBuilder builder,
             Callable<RunningGateway> start,
@@ -65,179 +69,195 @@ class JavaClientIT {
         builder.options("--store", store);
         try (RunningGateway first = start.call();
                 MemberNode node = new MemberNode(List.of(first.target()), credentials(first, 1))) {
-            node.session().joined();
+            node.session().markJoined();
             ClusterWatch watch = node.client().watch(new WatchListener() {});
             await().until(() -> watch.view().isPresent());
             first.close();
             await().until(() -> node.session().state() == SessionState.DISCONNECTED);
             assertThat(node.session().disconnectedSince()).isPresent();
             Duration age = watch.age().orElseThrow();
-            assertThat(watch.view().orElseThrow().nodes()).as("the last view").containsKey(1);
+            assertThat(watch.view().orElseThrow().nodes())
+                    .as("the watch keeps its last view during the outage")
+                    .containsKey(1);
             await().until(() -> watch.age().orElseThrow().compareTo(age) > 0);
             builder.port(first.port());
             try (RunningGateway gateway = start.call();
-                    GatewayClient witness = witness(gateway)) {
-                awaitMember.accept(node, witness);
+                    GatewayClient observer = newObserver(gateway)) {
+                awaitMember.accept(node, observer);
                 assertThat(node.registrations()).hasSize(store.equals("memory") ? 2 : 1);
                 assertThat(node.registrations().subList(1, node.registrations().size()))
-                        .noneMatch(again -> again.bootstrap());
+                        .noneMatch(registration -> registration.bootstrap());
                 await().until(() -> node.session().disconnectedSince().isEmpty());
                 node.close();
-                await("the node to leave").until(() -> witness.nodes().nodes().isEmpty());
+                await("the node to leave").until(() -> observer.nodes().nodes().isEmpty());
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"sqlite", "memory"})
-    void aGatewayThatRestarts_hasItsMemberAgain(String store) throws Exception {
+    void afterAGatewayRestart_theNodeRecovers(String store) throws Exception {
         GatewayBuilder builder = gateway("200ms");
-        aRestart(store, builder, builder::start, MemberNode::awaitHeartbeat);
+        assertRecoversFromRestart(store, builder, builder::start, MemberNode::awaitHeartbeat);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"sqlite", "memory"})
     @Tag("long")
     @Tag("alone")
-    void aGatewayThatIsKilled_hasItsMemberAgain_withinTwoIntervals(String store) throws Exception {
+    void afterTheGatewayIsKilled_theNodeRecoversWithinTwoIntervals(String store) throws Exception {
         GatewayBuilder builder = gateway("2s");
-        aRestart(store, builder, builder::startProcess, MemberNode::awaitMember);
+        assertRecoversFromRestart(store, builder, builder::startProcess, MemberNode::awaitRecovery);
     }
 
-    /** The relay keeps the connection open and forwards nothing, as a stopped process does. */
+    /** Simulates a hung gateway with a TCP relay that keeps the connection open but stops forwarding data. */
     @Test
-    void aGatewayThatStandsStill_hasItsMemberAgain() throws Exception {
+    void afterAGatewayHang_theNodeResumesItsSession() throws Exception {
         Semaphore running = new Semaphore(1);
-        Relay.Gate whileRunning = () -> {
+        Relay.ChunkHook whileRunning = () -> {
             running.acquire();
             running.release();
         };
         try (InProcessGateway gateway = gateway("200ms").start();
                 Relay relay = new Relay(gateway.port(), whileRunning);
-                GatewayClient witness = witness(gateway);
+                GatewayClient observer = newObserver(gateway);
                 MemberNode node = new MemberNode(List.of(relay.target()), credentials(gateway, 1))) {
-            node.awaitHeartbeat(witness);
+            node.awaitHeartbeat(observer);
             running.acquire();
             try {
                 await().until(() -> node.session().state() == SessionState.DISCONNECTED);
             } finally {
                 running.release();
             }
-            node.awaitHeartbeat(witness);
-            assertThat(node.registrations()).as("the same session").hasSize(1);
+            node.awaitHeartbeat(observer);
+            assertThat(node.registrations())
+                    .as("the node resumed its session without registering again")
+                    .hasSize(1);
         }
     }
 
     @Test
     @Tag("long")
     @Tag("alone")
-    void aGatewayThatStandsStillForLongerThanTheTimeout_hasItsMemberAgain_withinTwoIntervals() throws Exception {
+    void afterAHangLongerThanTheNodeTimeout_theNodeResumesWithinTwoIntervals() throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(dir, "--heartbeat-interval", "2s", "--node-timeout", "10s");
-                GatewayClient witness = witness(gateway);
+                GatewayClient observer = newObserver(gateway);
                 MemberNode node = new MemberNode(List.of(gateway.target()), credentials(gateway, 1))) {
-            node.awaitHeartbeat(witness);
-            gateway.process().stop();
+            node.awaitHeartbeat(observer);
+            gateway.process().pause();
             await().pollDelay(Duration.ofSeconds(30)).until(() -> node.session().state() == SessionState.DISCONNECTED);
             gateway.process().resume();
-            node.awaitMember(witness);
-            assertThat(node.registrations()).as("the same session").hasSize(1);
+            node.awaitRecovery(observer);
+            assertThat(node.registrations())
+                    .as("the node resumed its session without registering again")
+                    .hasSize(1);
         }
     }
 
-    /** One of two addresses is lost. Then the node's files are replaced, and its old certificate is revoked. */
-    private MemberNode afterALostAddressAndRenewedCredentials(String heartbeatInterval) throws Exception {
-        Tenancy files = new Tenancy(dir);
-        Member old = files.alpha.node(1);
+    /**
+     * Starts a node that has two TCP relays to the gateway, and shuts down the relay that is in use. Then replaces the
+     * node's credential files and revokes its old certificate. Closes the node and returns it, so that the caller can
+     * check for failed heartbeats.
+     */
+    private MemberNode loseAnAddressAndRenewCredentials(String heartbeatInterval) throws Exception {
+        TenantFiles files = new TenantFiles(dir);
+        DevCredentials old = files.alpha.node(1);
         try (InProcessGateway gateway = files.gateway(dir)
                         .options(LongLeases.withHeartbeatInterval(heartbeatInterval))
                         .start();
-                Relay one = new Relay(gateway.port());
-                Relay other = new Relay(gateway.port());
-                GatewayClient witness = witness(gateway);
+                Relay firstRelay = new Relay(gateway.port());
+                Relay secondRelay = new Relay(gateway.port());
+                GatewayClient observer = newObserver(gateway);
                 MemberChannel oldConnection = new MemberChannel(gateway, old).connected();
-                MemberNode node = new MemberNode(List.of(one.target(), other.target()), files.alpha.nodeDirectory(1))) {
-            node.awaitHeartbeat(witness);
-            Relay remaining = one.connections() > 0 ? other : one;
-            (remaining == one ? other : one).close();
-            node.awaitHeartbeat(witness);
+                MemberNode node = new MemberNode(
+                        List.of(firstRelay.target(), secondRelay.target()), files.alpha.nodeDirectory(1))) {
+            node.awaitHeartbeat(observer);
+            Relay remaining = firstRelay.connections() > 0 ? secondRelay : firstRelay;
+            (remaining == firstRelay ? secondRelay : firstRelay).close();
+            node.awaitHeartbeat(observer);
             await().until(() -> remaining.connections() == 1);
 
             int accepted = remaining.accepted();
-            Member renewed = files.alpha.mint(files.alpha.nodeSpec(1));
-            Path own = files.alpha.nodeDirectory(1);
-            Tenancy.write(own.resolve("cert.pem"), renewed.credential().certificatePem());
-            node.awaitHeartbeat(witness);
-            Tenancy.write(own.resolve("key.pem"), renewed.credential().keyPem());
-            node.awaitHeartbeat(witness);
-            Tenancy.write(own.resolve("token.jwt"), renewed.token());
+            DevCredentials renewed = files.alpha.mint(files.alpha.nodeSpec(1));
+            Path nodeDirectory = files.alpha.nodeDirectory(1);
+            TenantFiles.write(
+                    nodeDirectory.resolve("cert.pem"), renewed.credential().certificatePem());
+            node.awaitHeartbeat(observer);
+            TenantFiles.write(
+                    nodeDirectory.resolve("key.pem"), renewed.credential().keyPem());
+            node.awaitHeartbeat(observer);
+            TenantFiles.write(nodeDirectory.resolve("token.jwt"), renewed.token());
             await("a connection with the new certificate").until(() -> remaining.accepted() > accepted);
-            node.awaitHeartbeat(witness);
-            node.awaitHeartbeat(witness);
-            Tenancy.write(
+            node.awaitHeartbeat(observer);
+            node.awaitHeartbeat(observer);
+            TenantFiles.write(
                     files.crl,
                     files.alpha.issuer().revocationList(old.credential().certificate()));
-            gateway.hangUp();
-            await("the revocation")
-                    .until(() -> Calling.refusal(oldConnection.channel()).matches("(UNAUTHENTICATED|UNAVAILABLE).*"));
-            node.awaitHeartbeat(witness);
+            gateway.sendSighup();
+            await("the revocation").until(() -> StatsCalls.refusal(oldConnection.channel())
+                    .matches("(UNAUTHENTICATED|UNAVAILABLE).*"));
+            node.awaitHeartbeat(observer);
             assertThat(node.registrations()).hasSize(1);
             return node;
         }
     }
 
     @Test
-    void whileAnAddressServes_noHeartbeatFails_byALostAddress_norByRenewedCredentials() throws Exception {
-        assertThat(afterALostAddressAndRenewedCredentials("200ms").failedHeartbeats())
-                .isEmpty();
+    void losingOneAddressAndRenewingCredentials_failsNoHeartbeat() throws Exception {
+        assertThat(loseAnAddressAndRenewCredentials("200ms").failedHeartbeats()).isEmpty();
     }
 
     @Test
     @Tag("long")
     @Tag("alone")
-    void whileAnAddressServes_noHeartbeatTimesOut() throws Exception {
-        assertThat(afterALostAddressAndRenewedCredentials("2s").lostHeartbeats())
-                .isEmpty();
+    void losingOneAddressAndRenewingCredentials_causesNoHeartbeatTimeout() throws Exception {
+        assertThat(loseAnAddressAndRenewCredentials("2s").lostHeartbeats()).isEmpty();
     }
 
-    /** Connections of that age get a GOAWAY, and their streams end a moment later. */
+    /**
+     * Configures a gateway that sends GOAWAY when a connection reaches the given age, and closes the connection's
+     * streams 200 ms later.
+     */
     private GatewayBuilder gatewayWithConnectionAge(String heartbeatInterval, String age) {
         return gateway(heartbeatInterval, "--max-connection-age", age, "--max-connection-age-grace", "200ms");
     }
 
     @Test
-    void aConnectionThatEndsByItsAge_costsNoHeartbeat_andLeavesNothing() throws Exception {
-        ClientJvm jvm = new ClientJvm();
+    void reachingMaxConnectionAge_losesNoHeartbeat_andLeaksNothing() throws Exception {
+        ClientResources resources = new ClientResources();
         try (InProcessGateway gateway = gatewayWithConnectionAge("200ms", "1s").start();
                 Relay relay = new Relay(gateway.port());
-                GatewayClient witness = witness(gateway);
+                GatewayClient observer = newObserver(gateway);
                 MemberNode node = new MemberNode(List.of(relay.target()), credentials(gateway, 1))) {
             await("two connections to be replaced").until(() -> relay.accepted() > 2);
-            node.awaitHeartbeat(witness);
+            node.awaitHeartbeat(observer);
             assertThat(node.failedHeartbeats()).isEmpty();
             assertThat(node.registrations()).hasSize(1);
         }
-        jvm.awaitNothingLeft();
+        resources.awaitAllReleased();
     }
 
-    /** The gateway is a process, so that its objects do not count. */
+    /** Runs the gateway in a separate process, so that the leak check counts only the client's objects. */
     @Test
     @Tag("long")
     @Tag("alone")
-    void connectionsThatEndEveryFiveSeconds_forAMinute_costNoHeartbeat_andLeaveNothing() throws Exception {
-        ClientJvm jvm = new ClientJvm();
+    void reconnectingEveryFiveSecondsForAMinute_losesNoHeartbeat_andLeaksNothing() throws Exception {
+        ClientResources resources = new ClientResources();
         try (GatewayProcess gateway = gatewayWithConnectionAge("2s", "5s").startProcess();
-                GatewayClient witness = witness(gateway);
+                GatewayClient observer = newObserver(gateway);
                 MemberNode node = new MemberNode(List.of(gateway.target()), credentials(gateway, 1))) {
-            node.awaitHeartbeat(witness);
-            long first = ClientJvm.objects();
-            long began = System.nanoTime();
-            while (System.nanoTime() - began < Duration.ofMinutes(1).toNanos()) {
-                node.awaitHeartbeat(witness);
+            node.awaitHeartbeat(observer);
+            long initialObjects = ClientResources.liveObjects();
+            long startNanos = System.nanoTime();
+            while (System.nanoTime() - startNanos < Duration.ofMinutes(1).toNanos()) {
+                node.awaitHeartbeat(observer);
             }
-            assertThat(ClientJvm.objects()).as("live objects of clients").isLessThan(first * 3 / 2);
+            assertThat(ClientResources.liveObjects())
+                    .as("live objects of clients")
+                    .isLessThan(initialObjects * 3 / 2);
             assertThat(node.lostHeartbeats()).isEmpty();
             assertThat(node.registrations()).hasSize(1);
         }
-        jvm.awaitNothingLeft();
+        resources.awaitAllReleased();
     }
 }

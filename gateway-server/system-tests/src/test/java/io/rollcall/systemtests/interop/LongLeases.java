@@ -1,6 +1,9 @@
 package io.rollcall.systemtests.interop;
 
-/** Options of a gateway whose nodes are neither suspected nor expired, however slowly the test runs. */
+/**
+ * Gateway options that set very long timeouts. However slowly the test runs, no lease expires and the gateway suspects
+ * no node of having failed.
+ */
 final class LongLeases {
     private LongLeases() {}
 

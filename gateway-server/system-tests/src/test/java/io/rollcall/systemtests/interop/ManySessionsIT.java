@@ -16,11 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sessions of many nodes in one JVM, each with a certificate and a connection of its own, share threads.
+ * Tests that the Java client shares threads among many node sessions in one JVM, even though each session has its own
+ * certificate and connection.
  */
 class ManySessionsIT {
-    /** Event loops, executors and timers, and as many calls as happen to be open. */
-    private static final int MORE_THREADS = 20;
+    /**
+     * The maximum number of additional threads that the JVM may start while the sessions are created. This margin
+     * covers event loops, executors, timers and calls in flight.
+     */
+    private static final int MAX_EXTRA_THREADS = 20;
 
     @TempDir
     private Path dir;
@@ -36,7 +40,7 @@ class ManySessionsIT {
 
     @Test
     void threadsDoNotGrowWithSessions() throws Exception {
-        ClientJvm jvm = new ClientJvm();
+        ClientResources resources = new ClientResources();
         try (RunningGateway gateway = gateway(50, "2s").start()) {
             try {
                 joinOnSharedThreads(gateway, 50);
@@ -45,40 +49,45 @@ class ManySessionsIT {
                 members.forEach(MemberNode::close);
             }
         }
-        jvm.awaitNothingLeft();
+        resources.awaitAllReleased();
     }
 
-    /** Also prints the heap per session. The gateway is a process, so that its memory does not count. */
+    /**
+     * Verifies that no heartbeat is lost with 1,000 sessions, and prints the heap usage per session. The gateway runs
+     * in a separate process so that the gateway's memory is not counted.
+     */
     @Test
     @Tag("long")
     @Tag("alone")
     void aThousandSessions_loseNoHeartbeat() throws Exception {
-        ClientJvm jvm = new ClientJvm();
+        ClientResources resources = new ClientResources();
         try (RunningGateway gateway = gateway(1_000, "5s").startProcess()) {
             try {
-                long bytes = ClientJvm.liveBytes();
+                long bytes = ClientResources.liveBytes();
                 joinOnSharedThreads(gateway, 1_000);
                 assertThat(members).flatMap(MemberNode::lostHeartbeats).isEmpty();
-                System.out.printf("%d bytes of heap per session%n", (ClientJvm.liveBytes() - bytes) / members.size());
+                System.out.printf(
+                        "%d bytes of heap per session%n", (ClientResources.liveBytes() - bytes) / members.size());
             } finally {
                 members.forEach(MemberNode::close);
             }
         }
-        jvm.awaitNothingLeft();
+        resources.awaitAllReleased();
     }
 
     private void joinOnSharedThreads(RunningGateway gateway, int sessions) {
         join(gateway, sessions / 10);
-        int threads = ClientJvm.threads().size();
+        int threads = ClientResources.threads().size();
         join(gateway, sessions);
         MemberNode.awaitHeartbeats(members, gateway, Duration.ZERO);
-        // Heartbeats that became due during a stall start concurrently, and each keeps a thread for a second.
+        // After the machine stalls, all overdue heartbeats are sent concurrently, which temporarily creates many worker
+        // threads. Idle workers exit after a second, so wait for the thread count to drop.
         await("fewer threads than sessions")
-                .until(() -> ClientJvm.threads().size(), count -> count < threads + MORE_THREADS);
+                .until(() -> ClientResources.threads().size(), count -> count < threads + MAX_EXTRA_THREADS);
     }
 
-    private void join(RunningGateway gateway, int upTo) {
-        for (int id = members.size() + 1; id <= upTo; id++) {
+    private void join(RunningGateway gateway, int lastId) {
+        for (int id = members.size() + 1; id <= lastId; id++) {
             members.add(new MemberNode(
                     List.of(gateway.target()),
                     gateway.certs().namespace("alpha").nodeDirectory(id)));

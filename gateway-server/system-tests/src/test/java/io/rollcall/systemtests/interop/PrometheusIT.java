@@ -40,16 +40,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real Prometheus with the configuration of docs/prometheus.md, and nodes whose metrics it scrapes. {@code scripts/test}
- * fetches Debian's.
+ * Tests that a real Prometheus, configured as in docs/guides/prometheus.md, discovers nodes and scrapes their metrics.
+ * {@code scripts/test} downloads Debian's Prometheus package.
  */
 class PrometheusIT {
-    private static final Path DOCUMENT = Checkout.path("gateway-server/docs/prometheus.md");
+    private static final Path DOCUMENT = Checkout.path("docs/guides/prometheus.md");
     private static final Pattern CONFIGURATION =
             Pattern.compile("^```yaml\n(scrape_configs:.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Map<String, String> ALL_ARE_UP = Map.of("1", "1", "2", "1", "3", "1");
 
-    /** Nobody beats. */
+    /** The gateway options. The timeouts are long because the nodes in this test send no heartbeats. */
     private static final List<String> OPTIONS = List.of("--node-timeout", "1d", "--suspect-after", "1d", "--sd-port");
 
     @TempDir
@@ -57,7 +57,7 @@ class PrometheusIT {
 
     private final AtomicInteger scrapes = new AtomicInteger();
     private final HttpClient http = HttpClient.newHttpClient();
-    /** By node, from 1. */
+    /** The metrics server of each node, by node id. */
     private final Map<Integer, HttpServer> metrics = new TreeMap<>();
 
     private int port;
@@ -88,7 +88,7 @@ class PrometheusIT {
         }
     }
 
-    private InProcessGateway gateway(int discoveryPort) throws IOException {
+    private InProcessGateway startGateway(int discoveryPort) throws IOException {
         String[] options = OPTIONS.toArray(new String[OPTIONS.size() + 1]);
         options[OPTIONS.size()] = Integer.toString(discoveryPort);
         return InProcessGateway.start(dir, options);
@@ -120,10 +120,13 @@ class PrometheusIT {
         }
     }
 
-    /** The documented configuration with the credentials of an operator, at another address and in more of a hurry. */
-    private ChildProcess prometheus(InProcessGateway gateway) throws IOException {
-        Path own = Files.createDirectories(dir.resolve("prometheus"));
-        Path credentials = Files.createDirectories(own.resolve("rollcall"));
+    /**
+     * Starts Prometheus with the documented configuration and an operator's credentials. The test changes only the
+     * gateway address and the scrape and refresh intervals.
+     */
+    private ChildProcess startPrometheus(InProcessGateway gateway) throws IOException {
+        Path home = Files.createDirectories(dir.resolve("prometheus"));
+        Path credentials = Files.createDirectories(home.resolve("rollcall"));
         Path operator = gateway.certs().namespace("alpha").operatorDirectory();
         for (String file : List.of("cert.pem", "key.pem", "token.jwt")) {
             Files.copy(operator.resolve(file), credentials.resolve(file));
@@ -134,17 +137,17 @@ class PrometheusIT {
         String configuration = documented.group(1);
         assertThat(configuration).contains("https://gateway.example:8444/", "refresh_interval: 30s");
         Files.writeString(
-                own.resolve("prometheus.yml"),
+                home.resolve("prometheus.yml"),
                 "global:\n  scrape_interval: 1s\n"
                         + configuration
-                                .replace("https://gateway.example:8444", gateway.discovery())
+                                .replace("https://gateway.example:8444", gateway.httpSdUrl())
                                 .replace("refresh_interval: 30s", "refresh_interval: 1s"));
         port = freePort();
         return ChildProcess.command(
                 List.of(
                         Tool.PROMETHEUS.path(),
-                        "--config.file=" + own.resolve("prometheus.yml"),
-                        "--storage.tsdb.path=" + own.resolve("data"),
+                        "--config.file=" + home.resolve("prometheus.yml"),
+                        "--storage.tsdb.path=" + home.resolve("data"),
                         "--web.listen-address=127.0.0.1:" + port),
                 Map.of());
     }
@@ -152,13 +155,16 @@ class PrometheusIT {
     private JsonNode query(String expression, Instant time) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query?time=" + time + "&query="
                 + URLEncoder.encode(expression, StandardCharsets.UTF_8));
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(answer.body()).at("/data/result");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body()).at("/data/result");
     }
 
-    /** The nodes that Prometheus scrapes, each with 1 if that succeeds. */
+    /**
+     * Returns the value of Prometheus's {@code up} metric for each scraped node, by node id. The value is 1 if the last
+     * scrape succeeded.
+     */
     private Map<String, String> up() throws IOException, InterruptedException {
         Map<String, String> up = new TreeMap<>();
         for (JsonNode series : query("up{namespace=\"alpha\"}", Instant.now())) {
@@ -175,31 +181,31 @@ class PrometheusIT {
     }
 
     @Test
-    void theDocumentedConfiguration_followsNodes_andKeepsThemWhileTheGatewayIsAway() throws Exception {
+    void theDocumentedConfiguration_tracksNodes_andKeepsThemWhileTheGatewayIsDown() throws Exception {
         int discoveryPort = freePort();
-        try (InProcessGateway gateway = gateway(discoveryPort)) {
+        try (InProcessGateway gateway = startGateway(discoveryPort)) {
             join(gateway, 1, 1);
             join(gateway, 2, 2);
-            try (ChildProcess prometheus = prometheus(gateway)) {
+            try (ChildProcess prometheus = startPrometheus(gateway)) {
                 awaitUp(Map.of("1", "1", "2", "1"));
                 join(gateway, 3, 3);
                 leave(gateway, 1);
                 awaitUp(Map.of("2", "1", "3", "1"));
 
-                Instant away = Instant.now();
+                Instant outageStart = Instant.now();
                 gateway.close();
                 int before = scrapes.get();
                 await().until(() -> scrapes.get() > before + 4);
-                try (InProcessGateway again = gateway(discoveryPort)) {
-                    join(again, 1, 11);
+                try (InProcessGateway restarted = startGateway(discoveryPort)) {
+                    join(restarted, 1, 11);
                     awaitUp(ALL_ARE_UP);
                 }
                 Instant now = Instant.now();
-                long seconds = Duration.between(away, now).toSeconds();
-                JsonNode fewest =
+                long seconds = Duration.between(outageStart, now).toSeconds();
+                JsonNode minTargets =
                         query("min_over_time((count(up{namespace=\"alpha\"}) or vector(0))[" + seconds + "s:1s])", now);
-                assertThat(fewest.at("/0/value/1").asInt())
-                        .as("targets meanwhile")
+                assertThat(minTargets.at("/0/value/1").asInt())
+                        .as("minimum number of targets since the outage began")
                         .isEqualTo(2);
                 assertThat(prometheus.isAlive()).isTrue();
             }

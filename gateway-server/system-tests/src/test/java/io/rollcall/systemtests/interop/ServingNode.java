@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** A node with a gRPC service of its own, gRPC's health service, that tells who calls it. */
+/** A test node that runs gRPC's health service and reports each incoming call to a consumer. */
 final class ServingNode implements ServerInterceptor, AutoCloseable {
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
@@ -33,7 +33,11 @@ final class ServingNode implements ServerInterceptor, AutoCloseable {
     private GatewayClient client;
     private NodeSession session;
 
-    /** @param service the name in the client's target: {@code raft} for {@code xds:///raft} */
+    /**
+     * A call that a node received.
+     *
+     * @param service the service name that the client dialed, such as {@code raft} for {@code xds:///raft}
+     */
     record Call(String userAgent, String service, int node) {}
 
     ServingNode(int id, Path credentials, Consumer<Call> calls) throws IOException {
@@ -58,32 +62,31 @@ final class ServingNode implements ServerInterceptor, AutoCloseable {
         return server.getPort();
     }
 
-    /** Registers at the address that its service has. */
+    /** Registers this node with the gateway, advertising the address of the node's own gRPC server. */
     ServingNode join(String gateway) {
         return join(gateway, NodeDescription.of("127.0.0.1", port()));
     }
 
-    ServingNode join(String gateway, NodeDescription as) {
+    ServingNode join(String gateway, NodeDescription description) {
         client = GatewayClient.builder()
                 .target(gateway)
                 .credentials(NodeCredentials.fromDirectory(credentials))
                 .build();
-        session = client.register(as.capabilities("raft"));
+        session = client.register(description.capabilities("raft"));
         return this;
     }
 
-    void lead(long term) {
+    void reportLeader(long term) {
         session.reportLeader(id, OptionalLong.of(term));
     }
 
-    /** Sends a heartbeat now. */
-    void beat(RunningGateway gateway) throws IOException, InterruptedException {
+    void sendHeartbeat(RunningGateway gateway) throws IOException, InterruptedException {
         try (MemberChannel channel = NodeCalls.node(gateway, id)) {
-            var unused = NodeCalls.beat(channel, id, session.registration().incarnation());
+            var unused = NodeCalls.heartbeat(channel, id, session.registration().incarnation());
         }
     }
 
-    /** Leaves the cluster; its service goes on. */
+    /** Leaves the cluster but keeps the gRPC service running. */
     void leave() {
         client.close();
     }

@@ -19,9 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks when {@code scripts/lib.sh} builds and what it prints, in a checkout of its own with a fake Maven. */
+/**
+ * Tests which file changes cause {@code scripts/lib.sh} to rebuild the project, and checks the output of the rebuild.
+ * Uses a temporary checkout and a fake Maven.
+ */
 class BuildScriptIT {
-    /** Like the real one, it writes escape codes unless it runs in batch mode and is told not to reset the colors. */
+    /**
+     * A fake Maven. Like the real Maven, it prints ANSI escape codes by default. It omits them only in batch mode when
+     * the {@code jansi.noreset} property is set.
+     */
     private static final String MAVEN = """
             case "$1 $MAVEN_OPTS" in -B*-Djansi.noreset=true*) ;; *) printf '\\033[0m' ;; esac
             for module in gateway-server/core gateway-server/xds certs-dev gateway-client/cli \\
@@ -72,8 +78,11 @@ class BuildScriptIT {
         }
     }
 
-    /** Builds, and then backdates all files, so that a change is newer whatever the file system's resolution is. */
-    private void buildLongAgo() throws Exception {
+    /**
+     * Runs a build and then backdates all files by an hour. A file that the test changes afterward is therefore newer
+     * than the build, even on a file system with coarse timestamps.
+     */
+    private void buildAndBackdate() throws Exception {
         build();
         FileTime longAgo = FileTime.from(Instant.now().minusSeconds(3600));
         try (Stream<Path> files = Files.walk(root)) {
@@ -102,7 +111,7 @@ class BuildScriptIT {
     @ParameterizedTest
     @ValueSource(strings = {"pom.xml", "thing/pom.xml", ".mvn/jvm.config", "thing/src/main/java/Thing.java"})
     void aChangedSource_causesABuild(String file) throws Exception {
-        buildLongAgo();
+        buildAndBackdate();
         Files.writeString(root.resolve(file), "changed");
 
         assertThat(build()).startsWith(announcement());
@@ -111,7 +120,7 @@ class BuildScriptIT {
     @ParameterizedTest
     @ValueSource(strings = {"thing/src/main/java/Thing.java", "thing/src/main/resources", "certs-dev/target"})
     void aDeletedSourceOrProgram_causesABuild(String path) throws Exception {
-        buildLongAgo();
+        buildAndBackdate();
         Files.move(root.resolve(path), root.resolve("target/deleted"));
 
         assertThat(build()).startsWith(announcement());
@@ -119,7 +128,7 @@ class BuildScriptIT {
 
     @Test
     void changedTestsAndDocuments_causeNoBuild() throws Exception {
-        buildLongAgo();
+        buildAndBackdate();
         Files.writeString(root.resolve("thing/src/test/java/ThingTest.java"), "changed");
         Files.writeString(root.resolve("README.md"), "changed");
 
@@ -136,7 +145,7 @@ class BuildScriptIT {
 
     @Test
     void aFailedBuild_printsItsErrorsAndTheLog_andLeavesNoStamp() throws Exception {
-        buildLongAgo();
+        buildAndBackdate();
         Path stamp = root.resolve("target/built");
         assertThat(stamp).exists();
         Files.writeString(root.resolve("pom.xml"), "changed");
@@ -162,7 +171,7 @@ class BuildScriptIT {
                 """);
 
         try (ChildProcess build = startBuild("")) {
-            await("a line of progress").until(() -> build.lines().stream()
+            await("a progress line").until(() -> build.lines().stream()
                     .anyMatch(line -> line.matches(" +\\d+ s: module 3/9, 2 files downloaded")));
             Files.createFile(root.resolve("finish"));
             assertThat(build.exitCode()).isZero();

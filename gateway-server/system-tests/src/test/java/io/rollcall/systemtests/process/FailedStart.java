@@ -6,16 +6,18 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.rollcall.server.watchdog.Program;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 
-/** Starts a gateway in this JVM that must refuse to start. */
+/** Starts an in-process gateway whose startup is expected to fail. */
 final class FailedStart {
     private FailedStart() {}
 
-    /** Returns what the program would print. */
+    /** Returns the error message that the gateway would print. */
     static String message(GatewayBuilder gateway) {
         Throwable failure = catchThrowable(() -> gateway.start().close());
-        assertThat(failure).as("the failure of the start").isNotNull();
-        String message = Program.sentence(failure);
-        assertThat(message).as("a refusal, not the report of a defect").doesNotStartWith("unexpected ");
+        assertThat(failure).as("the startup failure").isNotNull();
+        String message = Program.describe(failure);
+        assertThat(message)
+                .as("the failure is reported as a known problem, not as an internal error")
+                .doesNotStartWith("unexpected ");
         return message;
     }
 }

@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Writes shell scripts that stand in for the programs which {@code scripts/lib.sh} runs. */
+/**
+ * Writes executable shell scripts that imitate programs such as {@code mvn} and {@code java}. The tests for
+ * {@code scripts/lib.sh} use these fakes.
+ */
 final class FakeProgram {
     private FakeProgram() {}
 

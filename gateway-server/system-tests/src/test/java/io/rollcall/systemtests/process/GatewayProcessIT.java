@@ -14,12 +14,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process itself: how it starts, what it says when it cannot, how it ends. */
+/** Tests the gateway process's startup, configuration error messages and exit codes. */
 class GatewayProcessIT {
 
-    /** Each start once left a megabyte, SQLite's native library: a gateway that kept failing would have filled the disk. */
+    /**
+     * The gateway extracts SQLite's native library (about 1 MB) to the temporary directory at every startup. The
+     * gateway must delete the extracted file, or a crash loop would fill the disk.
+     */
     @Test
-    void itKeepsNoTemporaryFile_andExitsWithZeroOnSigterm(@TempDir Path dir) throws Exception {
+    void theGateway_leavesNoTemporaryFiles_andExitsWithZeroOnSigterm(@TempDir Path dir) throws Exception {
         Path temporary = Files.createDirectory(dir.resolve("tmp"));
         List<String> options = GatewayJvm.shippedOptions();
         options.add("-Djava.io.tmpdir=" + temporary);
@@ -31,7 +34,7 @@ class GatewayProcessIT {
     }
 
     @Test
-    void whatIsWrongWithAConfiguration_isToldInOneList_withTheNearestNames(@TempDir Path dir) throws Exception {
+    void allConfigurationErrors_areListedTogether_withSuggestions(@TempDir Path dir) throws Exception {
         Path file = dir.resolve("gateway.yaml");
         Files.writeString(file, """
                 prot: 8090
@@ -53,7 +56,7 @@ class GatewayProcessIT {
     }
 
     @Test
-    void anUnknownOption_isAnError_withTheNearestName() throws Exception {
+    void anUnknownOption_isAnError_withASuggestion() throws Exception {
         try (ChildProcess process = new GatewayJvm().run(List.of("--nod-timeout", "5s"))) {
             assertThat(process.exitCode()).isEqualTo(2);
             assertThat(String.join("\n", process.lines())).contains("did you mean '--node-timeout'?");
@@ -61,7 +64,7 @@ class GatewayProcessIT {
     }
 
     @Test
-    void aDevelopmentCa_isRefused_unlessToldThatThisIsDevelopment(@TempDir Path dir) throws Exception {
+    void aDevelopmentCa_isRefused_outsideDevelopmentMode(@TempDir Path dir) throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("certs"));
         certs.issue(NodeRange.parse("alpha:1-1"));
         Path file = certs.configuration();

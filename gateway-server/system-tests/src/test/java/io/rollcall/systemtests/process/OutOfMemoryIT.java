@@ -10,12 +10,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.FailingGateway;
-import io.rollcall.server.FailingGateway.How;
-import io.rollcall.server.testing.TestGate;
-import io.rollcall.server.watch.Follower;
+import io.rollcall.server.FailingGateway.FailureMode;
+import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.server.watch.Replay;
+import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -42,27 +42,36 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real gateway without memory: it ends with 3, or refuses a call; and what it acknowledged is there afterwards (D1). */
+/**
+ * Tests a real gateway that runs out of memory. The gateway must either exit with code 3 or refuse the call that needed
+ * the memory, and acknowledged changes must survive (D1).
+ */
 class OutOfMemoryIT {
-    /** Longer than any test waits, so that the watchdog cannot be what ends the process. */
+    /**
+     * The timeout of the gateway's watchdog, which terminates the process when a thread hangs. The timeout is longer
+     * than any wait in these tests, so that a test cannot mistake a watchdog exit for an out-of-memory exit.
+     */
     private static final String WATCHDOG_SECONDS = "600";
 
     @TempDir
     private Path dir;
 
-    /** Started as somebody might who does not know of the JVM's option, so that the gateway's own ways are tried. */
-    private GatewayProcess failing(String thread, How how, String... options) {
+    /**
+     * Starts the gateway without {@code -XX:+ExitOnOutOfMemoryError}, so that the gateway, not the JVM, has to handle
+     * the error.
+     */
+    private GatewayProcess startFailingGateway(String thread, FailureMode failure, String... options) {
         GatewayJvm jvm = new GatewayJvm()
                 .main(FailingGateway.class)
                 .options(SharedClasses.options())
                 .environment(Map.of(
                         FailingGateway.THREAD,
                         thread,
-                        FailingGateway.HOW,
-                        how.name(),
-                        FailingGateway.WHEN,
+                        FailingGateway.MODE,
+                        failure.name(),
+                        FailingGateway.TRIGGER_FILE,
                         trigger().toString(),
-                        FailingGateway.LIMIT,
+                        FailingGateway.WATCHDOG_SECONDS,
                         WATCHDOG_SECONDS));
         return GatewayBuilder.in(dir).options(options).startProcess(jvm);
     }
@@ -73,8 +82,8 @@ class OutOfMemoryIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"registry-writer"})
-    void d1_withoutRoomOnTheHeap_theProcessEnds(String thread) throws Exception {
-        endsWithThree(thread, How.HEAP);
+    void d1_heapExhaustion_exitsTheProcess(String thread) throws Exception {
+        assertExitsWithCode3(thread, FailureMode.HEAP);
     }
 
     @Tag("long")
@@ -92,11 +101,14 @@ class OutOfMemoryIT {
                 "gateway-accept",
                 "qtp"
             })
-    void d1_withoutRoomOnTheHeap_theProcessEnds_whicheverThreadFindsOut(String thread) throws Exception {
-        endsWithThree(thread, How.HEAP);
+    void d1_heapExhaustionInAnyThread_exitsTheProcess(String thread) throws Exception {
+        assertExitsWithCode3(thread, FailureMode.HEAP);
     }
 
-    /** No call is to blame for what these allocate. */
+    /**
+     * The background threads listed below do not work on behalf of a particular call. When one of them runs out of
+     * direct memory, there is no call to refuse, so the process must exit.
+     */
     @Tag("long")
     @ParameterizedTest
     @ValueSource(
@@ -109,92 +121,102 @@ class OutOfMemoryIT {
                 "gateway-timers",
                 "gateway-accept"
             })
-    void d1_withoutDirectMemory_inASharedThread_theProcessEnds(String thread) throws Exception {
-        endsWithThree(thread, How.DIRECT);
+    void d1_directMemoryExhaustionInASharedThread_exitsTheProcess(String thread) throws Exception {
+        assertExitsWithCode3(thread, FailureMode.DIRECT);
     }
 
-    private void endsWithThree(String thread, How how) throws Exception {
+    private void assertExitsWithCode3(String thread, FailureMode failure) throws Exception {
         String[] options = thread.equals("gateway-accept") ? new String[] {"--max-connections", "1"} : new String[0];
-        try (GatewayProcess gateway = failing(thread, how, options);
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 1);
-            new Follower(one.channel(), new Replay(), Integer.MAX_VALUE);
+        try (GatewayProcess gateway = startFailingGateway(thread, failure, options);
+                MemberChannel node1 = node(gateway, 1)) {
+            register(node1, 1, 1);
+            new TestWatchClient(node1.channel(), new Replay(), Integer.MAX_VALUE);
             Files.createFile(trigger());
-            CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> callUntilItEnds(gateway));
+            CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> callUntilExit(gateway));
             gateway.process().awaitLine("failing now");
             assertThat(gateway.process().exitCode()).isEqualTo(3);
             assertThat(gateway.log()).anyMatch(line -> line.startsWith("The gateway is out of memory"));
             calls.join();
         }
         Files.delete(trigger());
-        try (InProcessGateway again = InProcessGateway.start(dir);
-                MemberChannel one = node(again, 1)) {
-            assertThat(listed(one)).containsExactly(1);
+        try (InProcessGateway restarted = InProcessGateway.start(dir);
+                MemberChannel node1 = node(restarted, 1)) {
+            assertThat(listed(node1)).containsExactly(1);
         }
     }
 
-    /** So that each thread has something to do; a fresh session each time is a change to commit. */
-    private static void callUntilItEnds(GatewayProcess gateway) {
+    /**
+     * Sends reads, writes and console sign-ins until the gateway exits, so that each kind of gateway thread has work to
+     * do. Each registration uses a new incarnation (session ID), which forces a write to the store.
+     */
+    private static void callUntilExit(GatewayProcess gateway) {
         for (int incarnation = 2; gateway.process().isAlive(); incarnation++) {
             try (MemberChannel channel = node(gateway, 1)) {
                 stub(channel).getNodes(GetNodesRequest.getDefaultInstance());
                 register(channel, 1, incarnation);
                 new ConsoleHttp(gateway).signIn("admin", gateway.consolePassword());
             } catch (Exception expected) {
-                Thread.onSpinWait(); // that is how callers notice
+                Thread.onSpinWait(); // calls fail while the gateway is exiting
             }
         }
     }
 
-    /** The heap itself is full, somebody kept the error to itself, and the JVM was not told to end. */
+    /**
+     * Verifies that the gateway exits when the heap is really full. The gateway has to detect this itself: the code
+     * that fills the heap swallows the {@code OutOfMemoryError}, and the JVM runs without
+     * {@code -XX:+ExitOnOutOfMemoryError}.
+     */
     @Tag("long")
     @Test
-    void d1_aFullHeap_endsTheProcess_whoeverStartedIt() throws Exception {
-        try (GatewayProcess gateway = failing("nobody", How.FULL_HEAP);
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 1);
+    void d1_aFullHeap_exitsTheProcess_regardlessOfJvmOptions() throws Exception {
+        try (GatewayProcess gateway = startFailingGateway("nobody", FailureMode.FULL_HEAP);
+                MemberChannel node1 = node(gateway, 1)) {
+            register(node1, 1, 1);
             Files.createFile(trigger());
             assertThat(gateway.process().exitCode()).isEqualTo(3);
         }
-        try (InProcessGateway again = InProcessGateway.start(dir);
-                MemberChannel one = node(again, 1)) {
-            assertThat(listed(one)).containsExactly(1);
+        try (InProcessGateway restarted = InProcessGateway.start(dir);
+                MemberChannel node1 = node(restarted, 1)) {
+            assertThat(listed(node1)).containsExactly(1);
         }
     }
 
     @Test
-    void withoutDirectMemory_onACallsPath_thisCallIsRefused_withAnAlarm_andTheProcessGoesOn() throws Exception {
-        try (GatewayProcess gateway = failing("gateway-net", How.DIRECT);
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 1);
+    void directMemoryExhaustionDuringACall_refusesTheCall_raisesAnAlarm_andTheProcessSurvives() throws Exception {
+        try (GatewayProcess gateway = startFailingGateway("gateway-net", FailureMode.DIRECT);
+                MemberChannel node1 = node(gateway, 1)) {
+            register(node1, 1, 1);
             Files.createFile(trigger());
-            await().untilAsserted(() -> assertRefused(one, Status.Code.RESOURCE_EXHAUSTED, "OUT_OF_MEMORY"));
+            await().untilAsserted(() -> assertRefused(node1, Status.Code.RESOURCE_EXHAUSTED, "OUT_OF_MEMORY"));
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
-                    .contains("rollcall_alarm{matter=\"direct_memory\",namespace=\"gateway\"} 1.0")
-                    .contains("rollcall_alarm{matter=\"jvm_options\",namespace=\"gateway\"} 1.0"));
+                    .contains("rollcall_alarm{namespace=\"gateway\",type=\"direct_memory\"} 1.0")
+                    .contains("rollcall_alarm{namespace=\"gateway\",type=\"jvm_options\"} 1.0"));
             assertThat(gateway.process().isAlive()).isTrue();
         }
     }
 
-    /** Really: one member leaves its replies unread until there is no memory for the next one. */
+    /**
+     * Exhausts direct memory without fault injection. A node sends requests but never reads the replies, so unread
+     * replies accumulate in the gateway until no memory is left for the next one.
+     */
     @Tag("long")
     @Test
-    void aMemberThatReadsNothing_isRefused_whenDirectMemoryRunsOut_andTheProcessGoesOn() throws Exception {
+    void aNodeThatReadsNoReplies_isRefusedWhenDirectMemoryRunsOut_andTheProcessSurvives() throws Exception {
         List<String> options = new ArrayList<>(SharedClasses.options());
         options.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:MaxDirectMemorySize=32m"));
         try (GatewayProcess gateway = GatewayBuilder.in(dir)
-                        .options("--quota-unread", "1GiB")
+                        .options("--quota-buffered-bytes", "1GiB")
                         .options(GatewayBuilder.NO_RATE_LIMITS)
                         .startProcess(new GatewayJvm().options(options));
-                MemberChannel one = node(gateway, 1)) {
+                MemberChannel node1 = node(gateway, 1)) {
             for (int node = 1; node <= 5; node++) {
                 registerLarge(gateway, node);
             }
-            Member member = gateway.certs().namespace("alpha").node(1);
+            DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
             List<RawHttp2> unread = new ArrayList<>();
-            while (!ConsoleHttp.scrape(gateway).contains("matter=\"direct_memory\"")) {
-                assertThat(unread).as("connections that fill 24 MiB").hasSizeLessThan(20);
-                unread.add(leaveUnread(new RawHttp2(gateway, member).begin(), member));
+            while (!ConsoleHttp.scrape(gateway).contains("type=\"direct_memory\"")) {
+                assertThat(unread).as("connections needed to fill 24 MiB").hasSizeLessThan(20);
+                unread.add(leaveUnread(new RawHttp2(gateway, credentials).begin(), credentials));
             }
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .doesNotContain("rollcall_refusals_total{reason=\"OUT_OF_MEMORY\"} 0.0")
@@ -203,7 +225,7 @@ class OutOfMemoryIT {
                 connection.close();
             }
             await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                    .until(() -> listed(one).size() == 5);
+                    .until(() -> listed(node1).size() == 5);
             assertThat(gateway.process().isAlive()).isTrue();
         }
     }
@@ -216,18 +238,21 @@ class OutOfMemoryIT {
                             .setIpAddress("10.0.0." + node)
                             .setPort(5000)
                             .setIncarnation(node)
-                            .putAllMetadata(large(node))
+                            .putAllMetadata(largeMetadata(node))
                             .build());
         }
     }
 
-    private static Map<String, String> large(int node) {
+    private static Map<String, String> largeMetadata(int node) {
         String value = (node + "-").repeat(500);
         return IntStream.range(0, 15).boxed().collect(Collectors.toMap(key -> "key" + key, key -> value));
     }
 
-    /** Sixty lists of some 75 KB on a connection whose window is 64 KiB in all. */
-    private static RawHttp2 leaveUnread(RawHttp2 connection, Member member) throws IOException {
+    /**
+     * Requests 60 node lists of about 75 KB each and does not read them. The connection's flow control window is only
+     * 64 KiB, so the gateway has to buffer almost all of this data.
+     */
+    private static RawHttp2 leaveUnread(RawHttp2 connection, DevCredentials credentials) throws IOException {
         for (int stream = 1; stream < 120; stream += 2) {
             connection
                     .frame(
@@ -236,7 +261,7 @@ class OutOfMemoryIT {
                             stream,
                             RawHttp2.call(
                                     "rollcall.v1.GatewayService/GetNodes",
-                                    Map.of("authorization", "Bearer " + member.token())))
+                                    Map.of("authorization", "Bearer " + credentials.token())))
                     .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, new byte[5]);
         }
         return connection.flush();
@@ -244,12 +269,12 @@ class OutOfMemoryIT {
 
     @Tag("long")
     @Test
-    void otherErrors_onACallsPath_areDefects_andTheProcessGoesOn() throws Exception {
-        try (GatewayProcess gateway = failing("gateway-net", How.DEFECT);
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 1);
+    void otherErrorsDuringACall_areInternalErrors_andTheProcessSurvives() throws Exception {
+        try (GatewayProcess gateway = startFailingGateway("gateway-net", FailureMode.BUG);
+                MemberChannel node1 = node(gateway, 1)) {
+            register(node1, 1, 1);
             Files.createFile(trigger());
-            await().untilAsserted(() -> assertRefused(one, Status.Code.INTERNAL, "INTERNAL"));
+            await().untilAsserted(() -> assertRefused(node1, Status.Code.INTERNAL, "INTERNAL"));
             assertThat(gateway.process().isAlive()).isTrue();
         }
     }
@@ -258,7 +283,7 @@ class OutOfMemoryIT {
         assertThatThrownBy(() -> stub(channel).healthCheck(HealthCheckRequest.getDefaultInstance()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
                     assertThat(refused.getStatus().getCode()).isEqualTo(code);
-                    assertThat(TestGate.reason(refused)).isEqualTo(reason);
+                    assertThat(TestNodePort.reason(refused)).isEqualTo(reason);
                 });
     }
 }

@@ -2,7 +2,7 @@ package io.rollcall.systemtests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.FailingStart;
+import io.rollcall.server.FailingStartGateway;
 import io.rollcall.server.store.Backup;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -33,10 +33,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever keeps the real gateway from starting ends it, with one sentence and without a trace: the next start in the same
- * directory finds it free, its store whole and its audit log with a last line.
+ * Tests that every startup failure makes the gateway exit with a one-sentence message and no stack trace. The gateway
+ * must clean up, so that the next startup finds the data directory unlocked, the store intact and the audit log
+ * properly closed.
  *
- * <p>A process is used where the exit code or the JVM matters.
+ * <p>Most tests start the gateway in this JVM. A separate process is used only to check an exit code or to set JVM
+ * options.
  */
 class StartFailureIT {
     @TempDir
@@ -50,28 +52,28 @@ class StartFailureIT {
         return GatewayBuilder.in(dir);
     }
 
-    private void assertRefused(ChildProcess process, String... said) throws InterruptedException {
+    private void assertRefused(ChildProcess process, String... expectedTexts) throws InterruptedException {
         try (process) {
             assertThat(process.exitCode()).isEqualTo(1);
             String printed = String.join("\n", process.lines());
-            assertThat(printed).contains(said).doesNotContain("\tat ");
+            assertThat(printed).contains(expectedTexts).doesNotContain("\tat ");
             assertThat(process.lines())
                     .filteredOn("The gateway cannot start:"::equals)
                     .hasSize(1);
         }
     }
 
-    private void assertUndone() {
+    private void assertCleanedUp() {
         assertThat(data("registry.db-wal")).doesNotExist();
         assertThat(data("registry.db-shm")).doesNotExist();
-        assertAuditHasItsEnd();
+        assertAuditLogIsClosed();
     }
 
-    private void assertAuditHasItsEnd() {
-        assertThat(auditKinds()).startsWith("file-begun", "gateway-started").endsWith("gateway-stopped");
+    private void assertAuditLogIsClosed() {
+        assertThat(auditEvents()).startsWith("file-begun", "gateway-started").endsWith("gateway-stopped");
     }
 
-    private List<String> auditKinds() {
+    private List<String> auditEvents() {
         return new AuditLines(dir.resolve("data"))
                 .all().stream().map(line -> line.get("event").asText()).toList();
     }
@@ -81,31 +83,33 @@ class StartFailureIT {
     }
 
     @Test
-    void theConsolesPortIsTaken_theNodesPortIsNeverOpened() throws Exception {
-        int nodes = freePort();
+    void aConsolePortInUse_failsStartup_beforeTheNodePortOpens() throws Exception {
+        int nodePort = freePort();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             GatewayBuilder gateway =
-                    gateway().port(nodes).options("--console-port", Integer.toString(taken.getLocalPort()));
+                    gateway().port(nodePort).options("--console-port", Integer.toString(taken.getLocalPort()));
             CompletableFuture<String> message = CompletableFuture.supplyAsync(() -> FailedStart.message(gateway));
-            boolean hasConnected = connectsBefore(message, nodes);
+            boolean hasConnected = connectsBefore(message, nodePort);
             assertThat(message.join())
                     .contains(
                             "the console cannot listen on localhost:" + taken.getLocalPort(),
-                            "choose another with --host and --console-port");
+                            "choose another address with --host and --console-port");
             assertThat(hasConnected).isFalse();
         }
-        assertUndone();
+        assertCleanedUp();
         assertStarts();
     }
 
-    /** Below those that the system gives to whoever asks for any port: another test's gateway must not listen there. */
+    /**
+     * Returns a free port below the ephemeral range, so that another test's gateway cannot be assigned the same port.
+     */
     private static int freePort() throws IOException {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
             try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getByName("localhost"))) {
                 return free.getLocalPort();
             } catch (BindException taken) {
-                Thread.onSpinWait(); // then another
+                Thread.onSpinWait(); // try another port
             }
         }
     }
@@ -123,55 +127,61 @@ class StartFailureIT {
     }
 
     @Test
-    void theNodesPortIsTaken() throws Exception {
+    void aNodePortInUse_failsStartup() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             assertThat(FailedStart.message(gateway().port(taken.getLocalPort())))
                     .contains("cannot listen on localhost:" + taken.getLocalPort());
         }
-        assertUndone();
+        assertCleanedUp();
         assertStarts();
     }
 
     @Test
-    void d3_theStoreIsDamaged() throws Exception {
+    void d3_aDamagedStore_failsStartup() throws Exception {
         assertStarts();
-        byte[] whole = Files.readAllBytes(data("registry.db"));
-        Files.write(data("registry.db"), java.util.Arrays.copyOf(whole, whole.length / 2));
+        byte[] original = Files.readAllBytes(data("registry.db"));
+        Files.write(data("registry.db"), java.util.Arrays.copyOf(original, original.length / 2));
         assertThat(FailedStart.message(gateway())).contains("registry.db is damaged", "restore a backup");
-        // SQLite's look that changes nothing leaves an empty log; only a connection that may write would delete it.
+        // Unlike other startup failures, this one may leave behind an empty write-ahead log file. The store's integrity
+        // check uses a read-only SQLite connection, which creates that file but cannot delete it.
         assertThat(data("registry.db-wal"))
                 .satisfiesAnyOf(none -> assertThat(none).doesNotExist(), empty -> assertThat(empty)
                         .isEmptyFile());
-        assertAuditHasItsEnd();
-        Files.write(data("registry.db"), whole);
+        assertAuditLogIsClosed();
+        Files.write(data("registry.db"), original);
         assertStarts();
     }
 
     @Test
-    void anErrorInTheMiddle_endsTheProcess() throws Exception {
-        assertRefused(failing(FailingStart.How.LINKAGE), "unexpected java.lang.NoClassDefFoundError: in/a/Test at ");
-        assertUndone();
+    void anErrorDuringStartup_exitsTheProcess() throws Exception {
+        assertRefused(
+                startFailingGateway(FailingStartGateway.FailureMode.LINKAGE),
+                "unexpected java.lang.NoClassDefFoundError: in/a/Test at ");
+        assertCleanedUp();
     }
 
-    /** As everywhere: without memory nothing is tried any more, and what is on the disk is as after a crash. */
+    /**
+     * After an OutOfMemoryError the gateway attempts no cleanup, even during startup, so its files are left in the same
+     * state as after a crash.
+     */
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"HEAP", "THREADS"})
-    void withoutMemory_theProcessEnds(String how) throws Exception {
-        try (ChildProcess process = failing(FailingStart.How.valueOf(how))) {
+    void outOfMemoryDuringStartup_exitsWithCode3(String failure) throws Exception {
+        try (ChildProcess process = startFailingGateway(FailingStartGateway.FailureMode.valueOf(failure))) {
             assertThat(process.exitCode()).isEqualTo(3);
             assertThat(process.lines())
-                    .anyMatch(line -> line.startsWith("The gateway is out of memory and ends with exit code 3"))
+                    .anyMatch(line -> line.startsWith("The gateway is out of memory and is exiting with code 3"))
                     .noneMatch(line -> line.startsWith("\tat "));
         }
         assertStarts();
-        assertThat(auditKinds()).endsWith("gateway-stopped");
+        assertThat(auditEvents()).endsWith("gateway-stopped");
     }
 
-    private ChildProcess failing(FailingStart.How how) {
+    private ChildProcess startFailingGateway(FailingStartGateway.FailureMode failure) {
         return new GatewayJvm()
-                .main(FailingStart.class)
-                .environment(Map.of(FailingStart.HOW, how.name()))
+                .main(FailingStartGateway.class)
+                .environment(Map.of(FailingStartGateway.MODE, failure.name()))
                 .run(gateway().arguments());
     }
 
@@ -182,44 +192,44 @@ class StartFailureIT {
     }
 
     @Test
-    void aTemporaryDirectoryThatIsNone_isNamed_andNothingIsOpened() throws Exception {
-        nativeLibraryFails(Files.createFile(dir.resolve("file")), "java.io.tmpdir", "SQLite");
+    void anInvalidTemporaryDirectory_isReported_andNothingIsOpened() throws Exception {
+        assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "java.io.tmpdir", "SQLite");
     }
 
     @Tag("long")
     @Test
-    void aSwitchOfTheTlsLibrary_isNamed() throws Exception {
-        nativeLibraryFails(Files.createFile(dir.resolve("file")), "io.netty.native.workdir", "netty-tcnative");
+    void anInvalidTlsLibraryDirectory_isReported() throws Exception {
+        assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "io.netty.native.workdir", "netty-tcnative");
     }
 
     @Tag("long")
     @Test
-    void aSwitchOfTheStoresLibrary_isNamed() throws Exception {
-        nativeLibraryFails(Files.createFile(dir.resolve("file")), "org.sqlite.tmpdir", "SQLite");
+    void anInvalidSqliteLibraryDirectory_isReported() throws Exception {
+        assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "org.sqlite.tmpdir", "SQLite");
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"java.io.tmpdir", "io.netty.native.workdir", "org.sqlite.tmpdir"})
-    void aDirectoryMountedWithNoexec_isNamed(String property) throws Exception {
+    void aDirectoryMountedWithNoexec_isReported(String property) throws Exception {
         try (SmallDisk disk = new SmallDisk(dir.resolve("noexec"), "32m,noexec")) {
             String library = property.startsWith("org") ? "SQLite" : "netty-tcnative";
-            nativeLibraryFails(dir.resolve("noexec"), property, library);
+            assertNativeLibraryFailure(dir.resolve("noexec"), property, library);
         }
     }
 
-    private void nativeLibraryFails(Path directory, String property, String library) throws Exception {
-        String[] named = {
+    private void assertNativeLibraryFailure(Path directory, String property, String library) throws Exception {
+        String[] expectedTexts = {
             "the native library of " + library, directory.toString(), "-D" + property + "=", "-Djava.io.tmpdir=DIR"
         };
         ChildProcess process = jvmWith(property, directory).run(gateway().arguments());
-        assertRefused(process, named);
+        assertRefused(process, expectedTexts);
         assertThat(process.lines()).noneMatch(line -> line.contains("registry.db"));
         assertThat(dir.resolve("data")).doesNotExist();
     }
 
     @Test
-    void aBackupWithoutItsNativeLibrary_isRefused_andTheStoreNotBlamed() throws Exception {
+    void aBackupWithoutItsNativeLibrary_fails_withoutBlamingTheStore() throws Exception {
         Files.createDirectories(dir.resolve("data"));
         Files.write(data("registry.db"), new byte[0]);
         Path file = Files.createFile(dir.resolve("file"));
@@ -236,18 +246,21 @@ class StartFailureIT {
         }
     }
 
-    /** 1 would say that the log was tampered with. */
+    /**
+     * Verifies that {@code audit-verify} exits with code 3 on an internal error. Exit code 1 would wrongly indicate
+     * that the audit log was tampered with.
+     */
     @Test
-    void anAuditVerifierThatLacksAJar_saysThatNothingWasChecked() throws Exception {
-        List<String> bare = new ArrayList<>();
+    void auditVerifyWithAMissingJar_reportsAnInternalErrorInsteadOfTampering() throws Exception {
+        List<String> classPath = new ArrayList<>();
         Path target = Checkout.path("gateway-server/core/target");
-        bare.add(target.resolve("rollcall-gateway-server.jar").toString());
+        classPath.add(target.resolve("rollcall-gateway-server.jar").toString());
         try (var jars = Files.list(target.resolve("lib"))) {
-            jars.map(Path::toString).filter(jar -> !jar.contains("jackson")).forEach(bare::add);
+            jars.map(Path::toString).filter(jar -> !jar.contains("jackson")).forEach(classPath::add);
         }
         Files.createDirectories(dir.resolve("data/audit"));
         try (ChildProcess verifier = ChildProcess.java(
-                String.join(":", bare),
+                String.join(":", classPath),
                 "io.rollcall.server.audit.AuditVerify",
                 List.of("", dir.resolve("data").toString()))) {
             assertThat(verifier.exitCode()).isEqualTo(3);

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.server.HeldGateway;
+import io.rollcall.server.SlowStartGateway;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -20,9 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How the process was started shows at once, not when it is too late. Planted bugs: SIGHUP heard only by {@code
- * follow()} (the process was gone); the answer of the JVM, that SIGHUP is ignored, thrown away; no look at the limit;
- * none at the key's mode, at the start or when it is reloaded.
+ * Tests that the gateway warns at startup about problems in its environment, such as an ignored SIGHUP signal, a low
+ * open file limit, or a private key that other users can read.
  */
 class StartWarningsIT {
 
@@ -33,51 +32,58 @@ class StartWarningsIT {
         return String.join("\n", process.lines());
     }
 
-    /** Returns a JVM whose gateway logs its warnings, and then waits until {@link #goOn} exists. */
-    private GatewayJvm heldJvm() {
-        return new GatewayJvm().main(HeldGateway.class).environment(Map.of(HeldGateway.UNTIL, goOn().toString()));
+    /**
+     * Returns a JVM configuration that runs a test gateway. That gateway logs its startup warnings, and then pauses
+     * until the test creates {@link #resumeFile}.
+     */
+    private GatewayJvm pausingJvm() {
+        return new GatewayJvm()
+                .main(SlowStartGateway.class)
+                .environment(Map.of(SlowStartGateway.RELEASE_FILE, resumeFile().toString()));
     }
 
-    private Path goOn() {
-        return dir.resolve("go-on");
+    private Path resumeFile() {
+        return dir.resolve("resume");
     }
 
     @Test
-    void sighup_whileTheGatewayStarts_waits_andReloadsOnceItRuns() throws Exception {
-        try (ChildProcess held = heldJvm().run(GatewayBuilder.in(dir).arguments())) {
-            held.awaitLine(HeldGateway.HELD);
-            held.hangUp();
-            held.hangUp();
-            assertThat(printed(held)).doesNotContain("SIGHUP");
-            Files.createFile(goOn());
-            held.awaitLine("Gateway ready:");
-            await().until(() -> printed(held).contains("Reloader SIGHUP: reading all files again"));
-            await().until(() -> printed(held)
-                    .contains("alpha: the current trust bundle, revocation list and token keys are in force"));
-            assertThat(held.terminate()).isZero();
+    void sighupDuringStartup_isDeferred_andReloadsOnceTheGatewayRuns() throws Exception {
+        try (ChildProcess gateway = pausingJvm().run(GatewayBuilder.in(dir).arguments())) {
+            gateway.awaitLine(SlowStartGateway.WAITING);
+            gateway.sendSighup();
+            gateway.sendSighup();
+            assertThat(printed(gateway)).doesNotContain("SIGHUP");
+            Files.createFile(resumeFile());
+            gateway.awaitLine("Gateway ready:");
+            await().until(() -> printed(gateway).contains("Reloader SIGHUP: reloading all files"));
+            await().until(() -> printed(gateway).contains("alpha: loaded the trust bundle, CRL and signing keys"));
+            assertThat(gateway.terminate()).isZero();
         }
     }
 
     @Test
-    void whatWillDoHarmLater_isSaidAtTheStart_withWhatToDo() throws Exception {
+    void environmentProblems_areLoggedAtStartup_withInstructions() throws Exception {
         List<String> arguments =
                 GatewayBuilder.in(dir).options("--max-connections", "1000").arguments();
         Path key = dir.resolve("certs/gateway/key.pem");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
         List<String> wrapper = List.of(Tool.PRLIMIT.path(), "--nofile=700:700", "nohup");
-        try (ChildProcess held = heldJvm().wrappedIn(wrapper).run(arguments)) {
-            held.awaitLine(HeldGateway.HELD);
-            assertThat(printed(held))
-                    .contains("WARN  Main SIGHUP is ignored in this process, as under nohup")
-                    .contains("start it by setsid or a supervisor")
-                    .contains("this process may open 700 files, and max-connections 1000 needs 1500")
+        try (ChildProcess gateway = pausingJvm().wrappedIn(wrapper).run(arguments)) {
+            gateway.awaitLine(SlowStartGateway.WAITING);
+            assertThat(printed(gateway))
+                    .contains("WARN  Main this process ignores SIGHUP, probably because it was started with nohup")
+                    .contains("start the gateway with setsid or a supervisor")
+                    .contains(
+                            "this process is limited to 700 open files, but needs 1500 because max-connections is 1000")
                     .contains("raise the hard limit to 1500 (ulimit -Hn, LimitNOFILE), or lower max-connections to 200")
-                    .contains("WARN  Main " + key + " is open to others than its owner (rw-r-----); run 'chmod go= "
-                            + key);
+                    .contains("WARN  Main " + key + " is accessible to other users (rw-r-----); run 'chmod go= " + key);
         }
     }
 
-    /** The JVM is the one of {@code scripts/run}. The default of max-connections adapts to the limit of open files. */
+    /**
+     * Starts the gateway with the same JVM options as {@code scripts/run}. A low limit on open files must not cause a
+     * warning, because the gateway lowers the default {@code max-connections} setting to fit that limit.
+     */
     @Test
     void defaultSettings_causeNoWarning_evenWithFewOpenFiles_butAnExposedKeyDoesOnReload() throws Exception {
         List<String> options = GatewayJvm.shippedOptions();
@@ -92,9 +98,9 @@ class StartWarningsIT {
                     .noneMatch(line -> line.toUpperCase(Locale.ROOT).matches(".*\\bWARN(ING)?\\b.*"));
             Path key = gateway.certs().dir().resolve("gateway/key.pem");
             Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw----r--"));
-            gateway.hangUp();
+            gateway.sendSighup();
             await().until(() -> printed(gateway.process())
-                    .contains("WARN  CertificateReload " + key + " is open to others than its owner (rw----r--)"));
+                    .contains("WARN  CertificateReloader " + key + " is accessible to other users (rw----r--)"));
         }
     }
 }

@@ -13,7 +13,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.server.FailingGateway;
-import io.rollcall.server.FailingGateway.How;
+import io.rollcall.server.FailingGateway.FailureMode;
 import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -34,26 +34,29 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A thread that stands still ends the real gateway; a pause of the process, a slow store and a full disk do not. */
+/**
+ * Tests the watchdog, which makes the gateway exit when one of its threads hangs. A paused process, a slow store or a
+ * full disk must not trigger the watchdog.
+ */
 @Timeout(300)
 class WatchdogIT {
-    private static final String REAL_LIMIT = "30";
+    private static final String PRODUCTION_TIMEOUT_SECONDS = "30";
 
     @TempDir
     private Path dir;
 
-    private GatewayProcess failing(String limit, String thread, How how) {
+    private GatewayProcess startFailingGateway(String timeoutSeconds, String thread, FailureMode failure) {
         GatewayJvm jvm = new GatewayJvm()
                 .main(FailingGateway.class)
                 .environment(Map.of(
                         FailingGateway.THREAD,
                         thread,
-                        FailingGateway.HOW,
-                        how.name(),
-                        FailingGateway.WHEN,
+                        FailingGateway.MODE,
+                        failure.name(),
+                        FailingGateway.TRIGGER_FILE,
                         dir.resolve("fail").toString(),
-                        FailingGateway.LIMIT,
-                        limit));
+                        FailingGateway.WATCHDOG_SECONDS,
+                        timeoutSeconds));
         return GatewayBuilder.in(dir).startProcess(jvm);
     }
 
@@ -64,99 +67,105 @@ class WatchdogIT {
                 .getStatus();
     }
 
-    /** The limit is high enough that no other thread reaches it on a busy machine. */
+    /** Uses a watchdog timeout of 10 s, so that a healthy thread is not mistaken for a hung one on a busy machine. */
     @Test
-    void d1_aThreadThatStandsStill_isAnAlarm_thenTheProcessEnds() throws Exception {
-        try (GatewayProcess gateway = failing("10", "gateway-reload", How.HANGS);
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 1);
+    void d1_aHungThread_raisesAnAlarm_andThenTheProcessExits() throws Exception {
+        try (GatewayProcess gateway = startFailingGateway("10", "gateway-reload", FailureMode.HANGS);
+                MemberChannel node1 = node(gateway, 1)) {
+            register(node1, 1, 1);
             Files.createFile(dir.resolve("fail"));
-            assertExitsWithoutLoss(gateway, "gateway-reload has not come round for 10 s");
+            assertExitsWithoutLoss(gateway, "gateway-reload has made no progress for 10 s");
         }
     }
 
-    /** The probes must arrive in the three seconds between the alarm and the exit. */
+    /**
+     * This test is timing-sensitive. The process exits three seconds after the watchdog raises its alarm, and the test
+     * must run the health probes within that time.
+     */
     @Tag("long")
     @Tag("alone")
     @ParameterizedTest
     @ValueSource(strings = {"gateway-reload", "lease-sweeper", "gateway-credentials", "gateway-timers"})
-    void d1_aThreadThatStandsStill_failsAllProbes_beforeTheProcessEnds(String thread) throws Exception {
-        try (GatewayProcess gateway = failing("3", thread, How.HANGS);
-                MemberChannel one = node(gateway, 1)) {
-            register(one, 1, 1);
+    void d1_aHungThread_failsAllProbes_beforeTheProcessExits(String thread) throws Exception {
+        try (GatewayProcess gateway = startFailingGateway("3", thread, FailureMode.HANGS);
+                MemberChannel node1 = node(gateway, 1)) {
+            register(node1, 1, 1);
             ConsoleProbes probes = new ConsoleProbes(gateway);
             assertThat(probes.live()).isEqualTo("200 ok");
-            assertThat(health(one)).isEqualTo(ServingStatus.SERVING);
+            assertThat(health(node1)).isEqualTo(ServingStatus.SERVING);
             Files.createFile(dir.resolve("fail"));
-            await().pollInterval(Duration.ofMillis(100)).until(() -> health(one) == ServingStatus.NOT_SERVING);
+            await().pollInterval(Duration.ofMillis(100)).until(() -> health(node1) == ServingStatus.NOT_SERVING);
             assertThat(probes.live()).isEqualTo("503 not live");
             assertThat(probes.ready()).isEqualTo("503 not ready");
-            assertThatThrownBy(() -> GatewayServiceGrpc.newBlockingStub(one.channel())
+            assertThatThrownBy(() -> GatewayServiceGrpc.newBlockingStub(node1.channel())
                             .healthCheck(io.rollcall.v1.HealthCheckRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
-            assertExitsWithoutLoss(gateway, thread + " has not come round for 3 s");
+            assertExitsWithoutLoss(gateway, thread + " has made no progress for 3 s");
         }
     }
 
     private void assertExitsWithoutLoss(GatewayProcess gateway, String alarm) throws Exception {
         assertThat(gateway.process().exitCode()).isEqualTo(1);
         assertThat(gateway.log())
-                .anyMatch(line -> line.contains("WARN  Alarms gateway: its thread " + alarm))
-                .anyMatch(line -> line.contains("FailingGateway.sleep")); // where it stands
-        try (InProcessGateway again = InProcessGateway.start(dir);
-                MemberChannel one = node(again, 1)) {
-            assertThat(listed(one)).contains(1);
+                .anyMatch(line -> line.contains("WARN  Alarms gateway: thread " + alarm))
+                .anyMatch(line -> line.contains("FailingGateway.sleep")); // The hung thread's stack trace is logged.
+        try (InProcessGateway restarted = InProcessGateway.start(dir);
+                MemberChannel node1 = node(restarted, 1)) {
+            assertThat(listed(node1)).contains(1);
         }
     }
 
-    /** In seconds: of the watchdog's limit, and how long each disturbance lasts. */
+    /**
+     * Simulates a process pause, a full disk and a slow commit. Each lasts at least 4 s, which is longer than the
+     * watchdog timeout of 3 s.
+     */
     @Tag("long")
     @Tag("alone")
     @Test
-    void d3_aPause_aSlowStore_andAFullDisk_endNothing() throws Exception {
-        disturb("3", 4);
+    void d3_aPauseASlowStoreAndAFullDisk_doNotTriggerTheWatchdog() throws Exception {
+        assertSurvivesDisturbances("3", 4);
     }
 
     @Tag("long")
     @Test
-    void d3_aPauseOfAMinute_aSlowStore_andADiskFullForAMinute_endNothing() throws Exception {
-        disturb(REAL_LIMIT, 60);
+    void d3_minuteLongDisturbances_doNotTriggerTheWatchdog() throws Exception {
+        assertSurvivesDisturbances(PRODUCTION_TIMEOUT_SECONDS, 60);
     }
 
-    private void disturb(String limit, int seconds) throws Exception {
+    private void assertSurvivesDisturbances(String timeoutSeconds, int seconds) throws Exception {
         try (SmallDisk disk = new SmallDisk(dir.resolve("data"), "12m");
-                GatewayProcess gateway = failing(limit, "nobody", How.SLOW_STORE);
-                MemberChannel one = node(gateway, 1);
-                MemberChannel two = node(gateway, 2);
-                MemberChannel three = node(gateway, 3)) {
-            register(one, 1, 1);
-            gateway.process().stop();
+                GatewayProcess gateway = startFailingGateway(timeoutSeconds, "nobody", FailureMode.SLOW_STORE);
+                MemberChannel node1 = node(gateway, 1);
+                MemberChannel node2 = node(gateway, 2);
+                MemberChannel node3 = node(gateway, 3)) {
+            register(node1, 1, 1);
+            gateway.process().pause();
             Thread.sleep(Duration.ofSeconds(seconds).toMillis());
             gateway.process().resume();
-            assertThat(listed(one)).containsExactly(1);
+            assertThat(listed(node1)).containsExactly(1);
 
             disk.fill();
-            await().untilAsserted(() -> assertThatThrownBy(() -> register(two, 2, 2))
+            await().untilAsserted(() -> assertThatThrownBy(() -> register(node2, 2, 2))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE)));
             Thread.sleep(Duration.ofSeconds(seconds).toMillis());
             assertThat(gateway.process().isAlive()).isTrue();
-            assertThat(health(one)).isEqualTo(ServingStatus.SERVING);
+            assertThat(health(node1)).isEqualTo(ServingStatus.SERVING);
             disk.free();
             await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
-                register(two, 2, 2);
+                register(node2, 2, 2);
                 return true;
             });
 
             Files.createFile(dir.resolve("fail"));
-            register(three, 3, 3); // takes five seconds
-            assertThat(listed(one)).containsExactly(1, 2, 3);
-            assertThat(health(one)).isEqualTo(ServingStatus.SERVING);
+            register(node3, 3, 3); // the slow store delays this by five seconds
+            assertThat(listed(node1)).containsExactly(1, 2, 3);
+            assertThat(health(node1)).isEqualTo(ServingStatus.SERVING);
             assertThat(gateway.process().isAlive()).isTrue();
-            assertThat(gateway.log()).noneMatch(line -> line.contains("has not come round"));
+            assertThat(gateway.log()).noneMatch(line -> line.contains("has made no progress"));
         }
     }
 }

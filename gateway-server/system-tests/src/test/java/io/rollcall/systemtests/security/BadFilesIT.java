@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.BadFile;
-import io.rollcall.systemtests.harness.Calling;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.StatsCalls;
 import io.rollcall.systemtests.harness.TargetsClient;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetNodesRequest;
@@ -34,26 +34,32 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A namespace for each way in which its files may be bad when the gateway starts, and beta, whose files are good: the
- * gateway starts, beta is served throughout, and each of the others as soon as its files are good, with its nodes of
- * before.
+ * Tests starting the gateway with invalid trust files (CA bundles, CRLs and JWKS files). There is one namespace for
+ * each kind of invalid file, and a namespace "beta" whose files are valid. The gateway must start, and must serve
+ * "beta" throughout the test. As soon as another namespace's files are fixed, the gateway must serve that namespace
+ * too, including the nodes that registered earlier.
  */
 @Timeout(120)
 class BadFilesIT {
     private static final String BETA = "beta";
-    /** Has an ended CA beside a good one: served, under an alarm. */
-    private static final String BESIDE = "beside";
+    /**
+     * A namespace whose trust bundle contains both an expired CA and a valid CA. The gateway serves this namespace, but
+     * raises an alarm.
+     */
+    private static final String MIXED_BUNDLE = "mixed-bundle";
 
-    /** Has members, and stands in no configuration. */
+    /**
+     * A namespace for which the test creates node credentials, but which is missing from the gateway's configuration.
+     */
     private static final String UNKNOWN = "unknown";
 
     @TempDir
     private Path dir;
 
-    private final Map<Path, byte[]> good = new LinkedHashMap<>();
+    private final Map<Path, byte[]> validFiles = new LinkedHashMap<>();
     private final List<NodeRange> ranges = new ArrayList<>();
     private DevCerts certs;
-    private Path own;
+    private Path configDir;
     private Path yaml;
 
     private void copyFiles(List<String> names) throws IOException {
@@ -61,20 +67,20 @@ class BadFilesIT {
         names.forEach(name -> ranges.add(NodeRange.of(name, 1, name.equals(BETA) ? 2 : 1)));
         ranges.add(NodeRange.of(UNKNOWN, 1, 1));
         certs.issue(ranges);
-        own = Files.createDirectory(dir.resolve("own"));
+        configDir = Files.createDirectory(dir.resolve("own"));
         String issued = Files.readString(certs.configuration());
         StringBuilder text = new StringBuilder(
                         issued.substring(0, issued.indexOf("namespaces:\n")).replace("gateway/", "../certs/gateway/"))
                 .append("namespaces:\n");
         for (String name : names) {
             DevNamespace namespace = certs.namespace(name);
-            Path folder = Files.createDirectory(own.resolve(name));
+            Path directory = Files.createDirectory(configDir.resolve(name));
             for (String file : List.of("ca.pem", "jwks.json")) {
-                Files.copy(certs.dir().resolve(name).resolve(file), folder.resolve(file));
+                Files.copy(certs.dir().resolve(name).resolve(file), directory.resolve(file));
             }
-            Files.writeString(folder.resolve("crl.pem"), namespace.issuer().revocationList());
+            Files.writeString(directory.resolve("crl.pem"), namespace.issuer().revocationList());
             for (String file : List.of("ca.pem", "jwks.json", "crl.pem")) {
-                good.put(folder.resolve(file), Files.readAllBytes(folder.resolve(file)));
+                validFiles.put(directory.resolve(file), Files.readAllBytes(directory.resolve(file)));
             }
             text.append("""
                       %1$s:
@@ -84,7 +90,7 @@ class BadFilesIT {
                         issuer: %2$s
                     """.formatted(name, namespace.name().issuer()));
         }
-        yaml = Files.writeString(own.resolve("gateway.yaml"), text);
+        yaml = Files.writeString(configDir.resolve("gateway.yaml"), text);
     }
 
     private InProcessGateway start(String... options) throws IOException {
@@ -95,25 +101,25 @@ class BadFilesIT {
                 .start();
     }
 
-    private void spoil(BadFile bad) throws IOException {
-        Path folder = own.resolve(bad.namespace());
-        bad.in(folder.resolve("ca.pem"), folder.resolve("crl.pem"), folder.resolve("jwks.json"));
+    private void corrupt(BadFile bad) throws IOException {
+        Path directory = configDir.resolve(bad.namespace());
+        bad.applyTo(directory.resolve("ca.pem"), directory.resolve("crl.pem"), directory.resolve("jwks.json"));
     }
 
-    private void mend() throws IOException {
-        for (Map.Entry<Path, byte[]> file : good.entrySet()) {
+    private void restoreValidFiles() throws IOException {
+        for (Map.Entry<Path, byte[]> file : validFiles.entrySet()) {
             if (Files.isDirectory(file.getKey())) {
                 Files.delete(file.getKey());
             }
-            Path beside = file.getKey().resolveSibling("new");
-            Files.write(beside, file.getValue());
-            Files.move(beside, file.getKey(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Path temporary = file.getKey().resolveSibling("new");
+            Files.write(temporary, file.getValue());
+            Files.move(temporary, file.getKey(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
     private MemberChannel channel(InProcessGateway gateway, String namespace) throws IOException {
-        Member member = certs.namespace(namespace).node(1);
-        return new MemberChannel(gateway, member.credential(), member.token());
+        DevCredentials credentials = certs.namespace(namespace).node(1);
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private String register(InProcessGateway gateway, String namespace) throws Exception {
@@ -130,17 +136,17 @@ class BadFilesIT {
 
     private String refusal(InProcessGateway gateway, String namespace) throws Exception {
         try (MemberChannel channel = channel(gateway, namespace)) {
-            return Calling.refusal(channel.channel());
+            return StatsCalls.refusal(channel.channel());
         }
     }
 
-    private static String alarm(String matter, String namespace) {
-        return "rollcall_alarm{matter=\"" + matter + "\",namespace=\"" + namespace + "\"} 1.0";
+    private static String alarm(String type, String namespace) {
+        return "rollcall_alarm{namespace=\"" + namespace + "\",type=\"" + type + "\"} 1.0";
     }
 
     @Test
-    void eachBadFile_atTheStart_leavesItsNamespaceUnserved_untilItIsGood_andBetaServed() throws Exception {
-        List<String> names = new ArrayList<>(List.of(BETA, BESIDE));
+    void anInvalidFileAtStartup_disablesOnlyItsNamespace_untilItIsFixed() throws Exception {
+        List<String> names = new ArrayList<>(List.of(BETA, MIXED_BUNDLE));
         for (BadFile bad : BadFile.values()) {
             names.add(bad.namespace());
         }
@@ -152,10 +158,10 @@ class BadFilesIT {
             gateway.shutDown();
         }
         for (BadFile bad : BadFile.values()) {
-            spoil(bad);
+            corrupt(bad);
         }
-        Path bundle = own.resolve(BESIDE).resolve("ca.pem");
-        Files.writeString(bundle, BadFile.endedAuthority() + Files.readString(bundle));
+        Path bundle = configDir.resolve(MIXED_BUNDLE).resolve("ca.pem");
+        Files.writeString(bundle, BadFile.expiredCaPem() + Files.readString(bundle));
 
         try (InProcessGateway gateway = start();
                 LongLivedClient beta =
@@ -167,35 +173,38 @@ class BadFilesIT {
             for (BadFile bad : BadFile.values()) {
                 assertRefused(gateway, bad, metrics, page);
             }
-            assertThat(register(gateway, BESIDE)).isEqualTo("registered");
+            assertThat(register(gateway, MIXED_BUNDLE)).isEqualTo("registered");
             assertThat(metrics)
-                    .contains(alarm("ca_ended", BESIDE))
-                    .doesNotContain(alarm("trust_policy", BESIDE), alarm("nothing_served", "gateway"));
-            beta.assertUndisturbed();
+                    .contains(alarm("ca_expired", MIXED_BUNDLE))
+                    .doesNotContain(alarm("trust_policy", MIXED_BUNDLE), alarm("no_namespace_served", "gateway"));
+            beta.assertStillConnected();
 
-            mend();
+            restoreValidFiles();
 
             for (BadFile bad : BadFile.values()) {
                 await(bad.name()).until(() -> refusal(gateway, bad.namespace()).isEmpty());
                 assertServedWithItsNode(gateway, bad.namespace());
             }
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
-            beta.assertUndisturbed();
+            beta.assertStillConnected();
         }
     }
 
     private void assertRefused(InProcessGateway gateway, BadFile bad, String metrics, String page) throws Exception {
         assertThat(refusal(gateway, bad.namespace()))
-                .as("as where no such namespace is known")
+                .as("the same error as for an unknown namespace")
                 .isEqualTo(refusal(gateway, UNKNOWN))
                 .startsWith("UNAVAILABLE");
         assertThat(metrics).contains(alarm("trust_policy", bad.namespace()));
         assertThat(gateway.log())
-                .anySatisfy(line -> assertThat(line).contains(" WARN ", bad.namespace() + ": ", bad.complaint()));
+                .anySatisfy(line -> assertThat(line).contains(" WARN ", bad.namespace() + ": ", bad.alarmText()));
         assertThat(page).contains(bad.namespace() + ": ");
     }
 
-    /** The session of before goes on: a heartbeat is enough. */
+    /**
+     * Asserts that the node that registered in this namespace before the gateway restart is still listed and can send a
+     * heartbeat.
+     */
     private void assertServedWithItsNode(InProcessGateway gateway, String namespace) throws Exception {
         try (MemberChannel channel = channel(gateway, namespace)) {
             var stub = GatewayServiceGrpc.newBlockingStub(channel.channel());
@@ -208,14 +217,16 @@ class BadFilesIT {
     }
 
     /**
-     * Nodes can register only once the files are good, and have a node timeout for it. Until then there are no targets: for
-     * an empty list Prometheus would drop those it has. Planted bug: that time was counted from the gateway's start.
+     * Verifies that Prometheus service discovery (http_sd) keeps returning 503 for one {@code node-timeout} period
+     * after the trust files are fixed. This delay gives the nodes time to register. Without the delay, Prometheus would
+     * receive an empty list and drop its targets. The period must start when the files are fixed, not when the gateway
+     * starts.
      */
     @Test
-    void withNoNamespaceToServe_theGatewayIsReady_andSaysSo_andListsTargetsOnceItKnowsThem() throws Exception {
+    void withNoNamespaceToServe_theGatewayRaisesAnAlarm_andListsTargetsOnlyAfterNodesCouldRegister() throws Exception {
         Duration nodeTimeout = Duration.ofSeconds(6);
         copyFiles(List.of(BETA));
-        Files.delete(own.resolve(BETA).resolve("ca.pem"));
+        Files.delete(configDir.resolve(BETA).resolve("ca.pem"));
         try (InProcessGateway gateway = start(
                 "--store",
                 "memory",
@@ -226,12 +237,12 @@ class BadFilesIT {
                 "--sd-port",
                 "0")) {
             assertThat(ConsoleHttp.scrape(gateway))
-                    .contains(alarm("nothing_served", "gateway"), alarm("trust_policy", BETA));
+                    .contains(alarm("no_namespace_served", "gateway"), alarm("trust_policy", BETA));
             gateway.clock().freeze();
             gateway.elapse(nodeTimeout.multipliedBy(2));
 
-            mend();
-            gateway.hangUp();
+            restoreValidFiles();
+            gateway.sendSighup();
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
             assertThat(register(gateway, BETA)).isEqualTo("registered");
             TargetsClient prometheus =

@@ -2,8 +2,8 @@ package io.rollcall.systemtests.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -12,8 +12,9 @@ import io.rollcall.v1.GetStatsRequest;
 import java.util.List;
 
 /**
- * Members of both tenants that look on while somebody attacks the gateway: nothing changes in either namespace, they
- * are answered as before, and the gateway's log tells of no defect.
+ * Legitimate clients in the namespaces "alpha" and "beta", used to check that an attack had no effect. After an attack,
+ * both namespaces must be unchanged, these clients must still be served, and the gateway must not have logged an
+ * internal error.
  */
 final class Bystanders implements AutoCloseable {
     private final RunningGateway gateway;
@@ -22,7 +23,7 @@ final class Bystanders implements AutoCloseable {
     private List<Long> revisions;
     private int linesRead;
 
-    /** Remembers what is there now. */
+    /** Connects the clients and records the current revision of each namespace. */
     Bystanders(RunningGateway gateway) throws Exception {
         this.gateway = gateway;
         DevNamespace alpha = gateway.certs().namespace("alpha");
@@ -32,8 +33,8 @@ final class Bystanders implements AutoCloseable {
         revisions = revisions();
     }
 
-    private MemberChannel channel(Member member) throws Exception {
-        return new MemberChannel(gateway, member.credential(), member.token());
+    private MemberChannel channel(DevCredentials credentials) throws Exception {
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private List<Long> revisions() {
@@ -47,16 +48,19 @@ final class Bystanders implements AutoCloseable {
                 .getRevision();
     }
 
-    /** Since the last time that this was asked. */
+    /**
+     * Asserts that, since this method was last called, neither namespace's revision has changed and the gateway has
+     * logged no internal error.
+     */
     void assertUndisturbed() {
         List<Long> before = revisions;
         revisions = revisions();
         List<String> lines = List.copyOf(gateway.log());
-        List<String> news = lines.subList(linesRead, lines.size());
+        List<String> newLines = lines.subList(linesRead, lines.size());
         linesRead = lines.size();
         assertThat(revisions).as("revisions of alpha and beta").isEqualTo(before);
         assertThat(revision(node)).isEqualTo(revisions.get(0));
-        assertThat(news).noneMatch(line -> line.contains("Incident ")).noneMatch(line -> line.startsWith("\tat "));
+        assertThat(newLines).noneMatch(line -> line.contains("Incident ")).noneMatch(line -> line.startsWith("\tat "));
     }
 
     @Override

@@ -8,19 +8,19 @@ import java.io.IOException;
 import java.net.Socket;
 
 /**
- * A ClientHello of TLS 1.2 (RFC 5246 §7.4.1.2) that would rather compress. By hand, because today's TLS libraries
- * cannot offer it any more.
+ * Sends a TLS 1.2 ClientHello (RFC 5246 §7.4.1.2) that offers compression. The message is built by hand, because
+ * current TLS libraries no longer support compression.
  */
 final class CompressionOffer {
     private static final int HANDSHAKE = 22;
     private static final int CLIENT_HELLO = 1;
     private static final int SERVER_HELLO = 2;
-    private static final int RANDOM = 32;
+    private static final int RANDOM_BYTES = 32;
     private static final byte[] DEFLATE_OR_NONE = {2, 1, 0};
     private static final byte[] SUITES = {0, 4, (byte) 0xC0, 0x2B, (byte) 0xC0, 0x2F}; // ECDHE with ECDSA or RSA
     private static final byte[] EXTENSIONS = {
         0,
-        24, // bytes that follow
+        24, // length of the extensions in bytes
         0,
         10,
         0,
@@ -49,21 +49,22 @@ final class CompressionOffer {
 
     private CompressionOffer() {}
 
-    /** The method that the server chose: 0 is none. */
-    static int answered(int port) throws IOException {
+    /** Returns the compression method that the server selects, where 0 means no compression. */
+    static int negotiatedMethod(int port) throws IOException {
         try (Socket socket = new Socket("localhost", port)) {
             socket.setSoTimeout((int) JvmSetup.TIMEOUT.toMillis());
             socket.getOutputStream().write(record(hello()));
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int type = in.readUnsignedByte();
-            in.skipNBytes(4); // version and length of the record
+            in.skipNBytes(4); // Skip the TLS record's version and length.
             int message = in.readUnsignedByte();
             if (type != HANDSHAKE || message != SERVER_HELLO) {
-                throw new AssertionError("no ServerHello: record " + type + ", message " + message);
+                throw new AssertionError(
+                        "expected a ServerHello, but received record type " + type + ", message type " + message);
             }
-            in.skipNBytes(3 + 2 + RANDOM); // length, version
-            in.skipNBytes(in.readUnsignedByte()); // session
-            in.skipNBytes(2); // suite
+            in.skipNBytes(3 + 2 + RANDOM_BYTES); // Skip the ServerHello's length, version and random value.
+            in.skipNBytes(in.readUnsignedByte()); // Skip the session id.
+            in.skipNBytes(2); // Skip the cipher suite.
             return in.readUnsignedByte();
         }
     }
@@ -72,8 +73,8 @@ final class CompressionOffer {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(body);
         out.writeShort(0x0303);
-        out.write(new byte[RANDOM]);
-        out.writeByte(0); // no session
+        out.write(new byte[RANDOM_BYTES]);
+        out.writeByte(0); // empty session id
         out.write(SUITES);
         out.write(DEFLATE_OR_NONE);
         out.write(EXTENSIONS);

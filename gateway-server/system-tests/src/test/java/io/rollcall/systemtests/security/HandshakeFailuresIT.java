@@ -10,15 +10,15 @@ import io.rollcall.devcerts.CertificateIssuer;
 import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.server.testing.FixedChainKeyManager;
 import io.rollcall.server.testing.MangledCertificate;
 import io.rollcall.server.testing.RsaKeys;
-import io.rollcall.server.testing.ShownChain;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.MemberChannel;
-import io.rollcall.systemtests.harness.Tenancy;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.systemtests.harness.TlsClient;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
@@ -52,11 +52,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Why a handshake with the gateway fails: to the client by an alert, as {@code openssl s_client} hears it; to whoever
- * runs the gateway by the audit log, the metrics and a line in the log.
- *
- * <p>Planted bugs: netty left to choose the alert; another alert for a namespace that is not served; handshakes without a
- * certificate not counted; the address left out.
+ * Tests how failed TLS handshakes are reported. The client, which is {@code openssl s_client} in most tests, must
+ * receive a TLS alert. The gateway must increment a metric and log the failure. If the client certificate was the
+ * cause, the gateway must also write an audit event.
  */
 @Timeout(120)
 class HandshakeFailuresIT {
@@ -65,7 +63,7 @@ class HandshakeFailuresIT {
     private static final int CERTIFICATE_REVOKED = 44;
     private static final int CERTIFICATE_EXPIRED = 45;
     private static final int UNKNOWN_CA = 48;
-    private static final String HALF_A_HELLO = "\u0016\u0003\u0001\u0002\u0000\u0001\u0000";
+    private static final String PARTIAL_CLIENT_HELLO = "\u0016\u0003\u0001\u0002\u0000\u0001\u0000";
 
     @TempDir
     private static Path dir;
@@ -74,17 +72,17 @@ class HandshakeFailuresIT {
     private static AuditLines audit;
     private static DevNamespace alpha;
     private static DevNamespace beta;
-    private static Credential withdrawn;
-    private static int files;
+    private static Credential revoked;
+    private static int fileCounter;
 
     @BeforeAll
     static void start() throws Exception {
-        Tenancy tenancy = new Tenancy(dir);
-        alpha = tenancy.alpha;
-        beta = tenancy.beta;
-        withdrawn = alpha.issuer().certificate(alpha.nodeSpec(2));
-        Files.writeString(tenancy.crl, alpha.issuer().revocationList(withdrawn.certificate()));
-        gateway = tenancy.gateway(dir).options("--handshake-timeout", "2m").start();
+        TenantFiles tenantFiles = new TenantFiles(dir);
+        alpha = tenantFiles.alpha;
+        beta = tenantFiles.beta;
+        revoked = alpha.issuer().certificate(alpha.nodeSpec(2));
+        Files.writeString(tenantFiles.crl, alpha.issuer().revocationList(revoked.certificate()));
+        gateway = tenantFiles.gateway(dir).options("--handshake-timeout", "2m").start();
         audit = new AuditLines(gateway.dataDir());
     }
 
@@ -94,119 +92,133 @@ class HandshakeFailuresIT {
     }
 
     /**
-     * @param others shown along
-     * @param alert that the client hears
-     * @param reason in the audit log; in small letters in the metrics
+     * A certificate that the gateway must refuse.
+     *
+     * @param extraCertificates additional certificates that the client presents in its chain
+     * @param alert the TLS alert that the client must receive
+     * @param reason the expected reason in the audit log; the metric's {@code reason} label is this value in lowercase
      */
-    record Case(String what, Credential shown, List<X509Certificate> others, int alert, String reason) {
+    record Case(String label, Credential presented, List<X509Certificate> extraCertificates, int alert, String reason) {
         @Override
         public String toString() {
-            return what;
+            return label;
         }
     }
 
-    private static Case alone(String what, Credential shown, int alert, String reason) {
-        return new Case(what, shown, List.of(), alert, reason);
+    private static Case leafOnly(String label, Credential presented, int alert, String reason) {
+        return new Case(label, presented, List.of(), alert, reason);
     }
 
     static Stream<Case> refusedCertificates() {
         Instant now = Instant.now();
         CertificateSpec node = alpha.nodeSpec(3);
         CertificateSpec expired = node.validity(now.minus(Duration.ofDays(2)), now.minusSeconds(60));
-        CertificateSpec ofGamma =
+        CertificateSpec gammaSpec =
                 CertificateSpec.client("CN=x", alpha.name().node(3).replace("alpha", "gamma"));
-        CertificateIssuer namesake = Tenancy.newAuthority();
-        CertificateIssuer deep =
+        CertificateIssuer untrustedCa = TenantFiles.newAuthority();
+        CertificateIssuer intermediate =
                 CertificateIssuer.of(alpha.issuer().certificate(CertificateSpec.authority("deep")), Clock.systemUTC());
         return Stream.of(
-                alone("expired", alpha.issuer().certificate(expired), CERTIFICATE_EXPIRED, "CERTIFICATE_EXPIRED"),
-                alone(
+                leafOnly("expired", alpha.issuer().certificate(expired), CERTIFICATE_EXPIRED, "CERTIFICATE_EXPIRED"),
+                leafOnly(
                         "not yet valid",
                         alpha.issuer().certificate(node.validity(now.plusSeconds(600), now.plusSeconds(6000))),
                         BAD_CERTIFICATE,
                         "CERTIFICATE_NOT_YET_VALID"),
-                alone("withdrawn", withdrawn, CERTIFICATE_REVOKED, "CERTIFICATE_WITHDRAWN"),
-                alone("by another tenant's CA", beta.issuer().certificate(node), UNKNOWN_CA, "CERTIFICATE_UNTRUSTED"),
-                alone(
+                leafOnly("revoked", revoked, CERTIFICATE_REVOKED, "CERTIFICATE_REVOKED"),
+                leafOnly(
+                        "issued by another tenant's CA",
+                        beta.issuer().certificate(node),
+                        UNKNOWN_CA,
+                        "CERTIFICATE_UNTRUSTED"),
+                leafOnly(
                         "no SPIFFE ID",
                         alpha.issuer().certificate(node.withoutNames()),
                         BAD_CERTIFICATE,
                         "CERTIFICATE_PROFILE"),
                 new Case(
-                        "by a CA that the bundle's does not permit",
-                        deep.certificate(node),
-                        List.of(deep.authority()),
+                        "issued by an intermediate CA that the trusted CA does not permit",
+                        intermediate.certificate(node),
+                        List.of(intermediate.authority()),
                         BAD_CERTIFICATE,
                         "CERTIFICATE_CONSTRAINT"),
-                alone(
-                        "RSA of 1024 bits",
+                leafOnly(
+                        "1024-bit RSA key",
                         alpha.issuer().certificate(node.keys(RsaKeys.generate(1024))),
                         BAD_CERTIFICATE,
                         "CERTIFICATE_WEAK"),
-                alone(
-                        "SHA-1",
+                leafOnly(
+                        "SHA-1 signature",
                         alpha.issuer().certificate(node.signedBy("SHA1withECDSA")),
                         BAD_CERTIFICATE,
                         "CERTIFICATE_WEAK"),
                 new Case(
-                        "too many shown along",
+                        "too many certificates in the chain",
                         alpha.issuer().certificate(node),
-                        Stream.generate(namesake::authority).limit(12).toList(),
+                        Stream.generate(untrustedCa::authority).limit(12).toList(),
                         BAD_CERTIFICATE,
                         "CERTIFICATE_CHAIN_TOO_LONG"),
-                // The same alert, whether a stranger has guessed a namespace that is served or one that is not.
-                alone(
-                        "a stranger's, expired, of a namespace that is served",
-                        namesake.certificate(expired),
+                // An untrusted certificate must cause the same TLS alert whether it names an existing namespace or an
+                // unknown one. Different alerts would let an attacker discover namespace names.
+                leafOnly(
+                        "expired, from an untrusted CA, for an existing namespace",
+                        untrustedCa.certificate(expired),
                         UNKNOWN_CA,
                         "CERTIFICATE_UNTRUSTED"),
-                alone(
-                        "a stranger's, expired, of one that is not",
-                        namesake.certificate(ofGamma.validity(now.minus(Duration.ofDays(2)), now.minusSeconds(60))),
+                leafOnly(
+                        "expired, from an untrusted CA, for an unknown namespace",
+                        untrustedCa.certificate(
+                                gammaSpec.validity(now.minus(Duration.ofDays(2)), now.minusSeconds(60))),
                         UNKNOWN_CA,
                         "NAMESPACE_UNKNOWN"),
-                alone(
-                        "a tenant's, of a namespace that is not served",
-                        alpha.issuer().certificate(ofGamma),
+                leafOnly(
+                        "from a tenant's CA, for an unknown namespace",
+                        alpha.issuer().certificate(gammaSpec),
                         UNKNOWN_CA,
                         "NAMESPACE_UNKNOWN"));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("refusedCertificates")
-    void aRefusedCertificate_isToldToTheClientByItsAlert_andWhyOnRecord(Case refused) throws Exception {
+    void aRefusedCertificate_getsTheMatchingAlert_andTheReasonIsAudited(Case refused) throws Exception {
         long before = count(refused.reason);
         for (String protocol : PROTOCOLS) {
-            assertThat(TlsClient.alert(show(protocol, refused.shown, refused.others)))
+            assertThat(TlsClient.alert(handshake(protocol, refused.presented, refused.extraCertificates)))
                     .as("%s %s", refused, protocol)
                     .hasValue(refused.alert);
         }
-        String serial = refused.shown.certificate().getSerialNumber().toString(16);
+        String serial = refused.presented.certificate().getSerialNumber().toString(16);
         JsonNode line = audit.await(
-                "certificate-refused", found -> found.path("serial").asText().equals(serial));
+                "certificate-refused", event -> event.path("serial").asText().equals(serial));
         assertThat(line.get("reason").asText()).as(line.toString()).isEqualTo(refused.reason);
         assertThat(line.get("from").asText()).startsWith("127.0.0.1:");
         assertThat(line.get("message").asText()).isNotBlank();
         assertThat(line.get("subject").asText())
-                .isEqualTo(refused.shown.certificate().getSubjectX500Principal().getName());
+                .isEqualTo(refused.presented
+                        .certificate()
+                        .getSubjectX500Principal()
+                        .getName());
         assertThat(line.get("issuer").asText())
-                .isEqualTo(refused.shown.certificate().getIssuerX500Principal().getName());
+                .isEqualTo(
+                        refused.presented.certificate().getIssuerX500Principal().getName());
         assertThat(line.has("namespace")).isFalse();
         awaitCount(refused.reason, before + PROTOCOLS.size());
         assertLogged(refused.reason);
     }
 
-    private static String show(String protocol, Credential shown, List<X509Certificate> others) throws Exception {
-        Path certificate = Files.writeString(dir.resolve("shown-" + ++files + ".pem"), shown.certificatePem());
-        Path key = Files.writeString(dir.resolve("shown-" + files + ".key"), shown.keyPem());
-        StringBuilder along = new StringBuilder();
-        for (X509Certificate other : others) {
-            along.append(new Credential(shown.key(), other).certificatePem());
+    private static String handshake(String protocol, Credential presented, List<X509Certificate> extraCertificates)
+            throws Exception {
+        Path certificate =
+                Files.writeString(dir.resolve("presented-" + ++fileCounter + ".pem"), presented.certificatePem());
+        Path key = Files.writeString(dir.resolve("presented-" + fileCounter + ".key"), presented.keyPem());
+        StringBuilder chainPem = new StringBuilder();
+        for (X509Certificate other : extraCertificates) {
+            chainPem.append(new Credential(presented.key(), other).certificatePem());
         }
-        Optional<Path> chain = others.isEmpty()
+        Optional<Path> chain = extraCertificates.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Files.writeString(dir.resolve("shown-" + files + "-chain.pem"), along));
-        return new TlsClient(gateway.port(), protocol).show(certificate, key, chain);
+                : Optional.of(Files.writeString(dir.resolve("presented-" + fileCounter + "-chain.pem"), chainPem));
+        return new TlsClient(gateway.port(), protocol).connectWithCertificate(certificate, key, chain);
     }
 
     private static KeyPair keys(String algorithm, String curve) throws Exception {
@@ -217,81 +229,94 @@ class HandshakeFailuresIT {
         return generator.generateKeyPair();
     }
 
-    /** Or one that TLS cannot use here, which a client keeps to itself. */
+    /**
+     * Covers clients that have no certificate, and clients with an unsupported key type (Ed25519 under any TLS version,
+     * or P-521 under TLS 1.3). A client with an unsupported key sends no certificate, so the gateway cannot distinguish
+     * the two cases.
+     */
     @Test
-    void whoShowsNoCertificate_isCountedAndRecorded() throws Exception {
+    void aMissingCertificate_isCountedAndAudited() throws Exception {
         long before = count("CERTIFICATE_MISSING");
-        int lines = missing().size();
+        int lines = missingCertificateEvents().size();
         Map<String, Integer> alerts = Map.of("-tls1_2", 40, "-tls1_3", 116); // handshake_failure, certificate_required
-        Credential edwards = alpha.issuer().certificate(alpha.nodeSpec(3).keys(keys("Ed25519", "")));
-        Credential large = alpha.issuer().certificate(alpha.nodeSpec(3).keys(keys("EC", "secp521r1")));
+        Credential ed25519 = alpha.issuer().certificate(alpha.nodeSpec(3).keys(keys("Ed25519", "")));
+        Credential p521 = alpha.issuer().certificate(alpha.nodeSpec(3).keys(keys("EC", "secp521r1")));
         for (String protocol : PROTOCOLS) {
             int alert = alerts.get(protocol);
-            assertThat(TlsClient.alert(new TlsClient(gateway.port(), protocol).showNothing()))
+            assertThat(TlsClient.alert(new TlsClient(gateway.port(), protocol).connectWithoutCertificate()))
                     .hasValue(alert);
-            assertThat(TlsClient.alert(show(protocol, edwards, List.of())))
+            assertThat(TlsClient.alert(handshake(protocol, ed25519, List.of())))
                     .as("Ed25519")
                     .hasValue(alert);
         }
-        assertThat(TlsClient.alert(show("-tls1_3", large, List.of())))
+        assertThat(TlsClient.alert(handshake("-tls1_3", p521, List.of())))
                 .as("P-521")
                 .hasValue(116);
-        assertThat(TlsClient.alert(show("-tls1_2", large, List.of())))
+        assertThat(TlsClient.alert(handshake("-tls1_2", p521, List.of())))
                 .as("P-521")
                 .isEmpty();
         awaitCount("CERTIFICATE_MISSING", before + 5);
-        await().until(() -> missing().size() == lines + 5);
-        assertThat(missing().get(lines).get("message").asText()).contains("Ed25519, or on P-521 under TLS 1.3");
-        assertThat(missing().get(lines).get("from").asText()).startsWith("127.0.0.1:");
+        await().until(() -> missingCertificateEvents().size() == lines + 5);
+        assertThat(missingCertificateEvents().get(lines).get("message").asText())
+                .contains("Ed25519, or P-521 under TLS 1.3");
+        assertThat(missingCertificateEvents().get(lines).get("from").asText()).startsWith("127.0.0.1:");
     }
 
-    private static List<JsonNode> missing() {
+    private static List<JsonNode> missingCertificateEvents() {
         return audit.of(
                 "certificate-refused", line -> line.get("reason").asText().equals("CERTIFICATE_MISSING"));
     }
 
     static List<Case> unreadableCertificates() throws Exception {
-        Credential good = alpha.node(3).credential();
-        X509Certificate broken = MangledCertificate.withABrokenExtension(good.certificate());
-        X509Certificate garbage = MangledCertificate.garbage(good.certificate());
+        Credential valid = alpha.node(3).credential();
+        X509Certificate broken = MangledCertificate.withABrokenExtension(valid.certificate());
+        X509Certificate garbage = MangledCertificate.garbage(valid.certificate());
         return List.of(
-                alone("no certificate at all", new Credential(good.key(), garbage), 0, "CERTIFICATE_UNREADABLE"),
-                alone(
-                        "a critical extension that is none",
-                        new Credential(good.key(), broken),
+                leafOnly(
+                        "bytes that are not a certificate",
+                        new Credential(valid.key(), garbage),
+                        0,
+                        "CERTIFICATE_UNREADABLE"),
+                leafOnly(
+                        "a malformed critical extension",
+                        new Credential(valid.key(), broken),
                         0,
                         "CERTIFICATE_UNREADABLE"));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("unreadableCertificates")
-    void anUnreadableCertificate_isCountedAndRecorded(Case unreadable) throws Exception {
+    void anUnreadableCertificate_isCountedAndAudited(Case unreadable) throws Exception {
         long before = count(unreadable.reason);
         for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
-            assertNotLetIn(ShownChain.of(unreadable.shown), protocol);
+            assertHandshakeFails(FixedChainKeyManager.of(unreadable.presented), protocol);
         }
         awaitAtLeast(unreadable.reason, before + 2);
         audit.await("certificate-refused", line -> line.get("reason").asText().equals(unreadable.reason));
         assertLogged(unreadable.reason);
     }
 
-    /** TLS 1.3 itself asks a first certificate for keyUsage digitalSignature, which a CA's lacks. */
+    /**
+     * The client's chain starts with a CA certificate. The reported failure reason depends on the TLS version. Under
+     * TLS 1.3, the first certificate must have the digitalSignature key usage. A CA certificate lacks that usage, so it
+     * is refused before the order of the chain is checked.
+     */
     @Test
-    void aCaInFrontOfTheMembersOwn_isCountedAndRecorded() throws Exception {
-        Credential good = alpha.node(3).credential();
-        Credential caFirst = new Credential(good.key(), alpha.issuer().authority());
+    void aChainThatStartsWithTheCa_isCountedAndAudited() throws Exception {
+        Credential valid = alpha.node(3).credential();
+        Credential caFirst = new Credential(valid.key(), alpha.issuer().authority());
         Map<String, String> reasons = Map.of("TLSv1.2", "CERTIFICATE_ORDER", "TLSv1.3", "CERTIFICATE_PROFILE");
         for (Map.Entry<String, String> expected : reasons.entrySet()) {
             long before = count(expected.getValue());
-            assertNotLetIn(ShownChain.of(caFirst, good.certificate()), expected.getKey());
+            assertHandshakeFails(FixedChainKeyManager.of(caFirst, valid.certificate()), expected.getKey());
             awaitAtLeast(expected.getValue(), before + 1);
             audit.await(
                     "certificate-refused", line -> line.get("reason").asText().equals(expected.getValue()));
         }
     }
 
-    private static void assertNotLetIn(ShownChain shown, String protocol) throws Exception {
-        try (MemberChannel channel = new MemberChannel(gateway, shown, protocol)) {
+    private static void assertHandshakeFails(FixedChainKeyManager presented, String protocol) throws Exception {
+        try (MemberChannel channel = new MemberChannel(gateway, presented, protocol)) {
             assertThatThrownBy(() -> GatewayServiceGrpc.newBlockingStub(channel.channel())
                             .withDeadlineAfter(JvmSetup.TIMEOUT)
                             .healthCheck(HealthCheckRequest.getDefaultInstance()))
@@ -299,14 +324,15 @@ class HandshakeFailuresIT {
         }
     }
 
-    /** What a client sends along in another order, twice, or of others' is left aside. */
+    /** Verifies that the gateway ignores out-of-order, duplicate and unrelated certificates in the client's chain. */
     @Test
-    void aGoodCertificate_isLetIn_whateverComesAlong() throws Exception {
+    void aValidCertificate_isAccepted_despiteExtraCertificates() throws Exception {
         Credential node = alpha.node(1).credential();
-        X509Certificate stranger = Tenancy.newAuthority("x").authority();
-        List<X509Certificate> others = List.of(stranger, alpha.issuer().authority(), node.certificate(), stranger);
+        X509Certificate unrelated = TenantFiles.newAuthority("x").authority();
+        List<X509Certificate> extraCertificates =
+                List.of(unrelated, alpha.issuer().authority(), node.certificate(), unrelated);
         for (String protocol : PROTOCOLS) {
-            assertThat(TlsClient.alert(show(protocol, node, others)))
+            assertThat(TlsClient.alert(handshake(protocol, node, extraCertificates)))
                     .as(protocol)
                     .isEmpty();
         }
@@ -315,66 +341,80 @@ class HandshakeFailuresIT {
                 .equals(node.certificate().getSerialNumber().toString(16)));
     }
 
-    /** Talks to the port in some way. */
-    private interface Visit {
-        void pay() throws Exception;
+    /** A connection attempt whose handshake fails. */
+    private interface ConnectionAttempt {
+        void run() throws Exception;
     }
 
-    /** @param alert that openssl hears; empty: none, or nobody asked */
-    record Other(String what, Visit visit, String reason) {
+    /**
+     * A test case in which the handshake fails for a cause other than the client certificate. The gateway must report
+     * {@code reason}.
+     */
+    record OtherFailure(String label, ConnectionAttempt attempt, String reason) {
         @Override
         public String toString() {
-            return what;
+            return label;
         }
     }
 
-    static List<Other> otherFailures() {
-        Path member = alpha.nodeDirectory(1);
+    static List<OtherFailure> otherFailures() {
+        Path credentialsDir = alpha.nodeDirectory(1);
         TlsClient tls12 = new TlsClient(gateway.port(), "-tls1_2");
         TlsClient tls13 = new TlsClient(gateway.port(), "-tls1_3");
-        Path othersCa = alpha.nodeDirectory(1).resolve("../ca.pem");
+        Path wrongCa = alpha.nodeDirectory(1).resolve("../ca.pem");
         return List.of(
-                new Other("HTTP", () -> say("GET / HTTP/1.1\r\n\r\n", true), "PLAINTEXT"),
-                new Other("gRPC without TLS", () -> say("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", true), "PLAINTEXT"),
-                new Other("a proxy's header", () -> say("PROXY TCP4 127.0.0.1 127.0.0.1 1 2\r\n", true), "PLAINTEXT"),
-                new Other(
+                new OtherFailure("HTTP", () -> sendPlaintext("GET / HTTP/1.1\r\n\r\n", true), "PLAINTEXT"),
+                new OtherFailure(
+                        "gRPC without TLS", () -> sendPlaintext("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", true), "PLAINTEXT"),
+                new OtherFailure(
+                        "a PROXY protocol header",
+                        () -> sendPlaintext("PROXY TCP4 127.0.0.1 127.0.0.1 1 2\r\n", true),
+                        "PLAINTEXT"),
+                new OtherFailure(
                         "TLS 1.1",
-                        () -> assertThat(TlsClient.alert(
-                                        new TlsClient(gateway.port(), "-tls1_1").offer("ALL:@SECLEVEL=0", member)))
+                        () -> assertThat(TlsClient.alert(new TlsClient(gateway.port(), "-tls1_1")
+                                        .connectWithCiphers("ALL:@SECLEVEL=0", credentialsDir)))
                                 .hasValue(70),
                         "PROTOCOL_VERSION"),
-                new Other(
-                        "old suites alone",
-                        () -> tls12.offer("kECDHE:!AESGCM:!CHACHA20:!ARIAGCM:!AESCCM:@SECLEVEL=0", member),
+                new OtherFailure(
+                        "only obsolete cipher suites",
+                        () -> tls12.connectWithCiphers(
+                                "kECDHE:!AESGCM:!CHACHA20:!ARIAGCM:!AESCCM:@SECLEVEL=0", credentialsDir),
                         "NO_SHARED_CIPHER"),
-                new Other(
-                        "who does not trust the gateway, 1.2",
-                        () -> tls12.showNothing("-CAfile", othersCa.toString(), "-verify_return_error"),
+                new OtherFailure(
+                        "a TLS 1.2 client that does not trust the gateway",
+                        () -> tls12.connectWithoutCertificate("-CAfile", wrongCa.toString(), "-verify_return_error"),
                         "GATEWAY_UNTRUSTED"),
-                new Other(
-                        "who does not trust the gateway, 1.3",
-                        () -> tls13.showNothing("-CAfile", othersCa.toString(), "-verify_return_error"),
+                new OtherFailure(
+                        "a TLS 1.3 client that does not trust the gateway",
+                        () -> tls13.connectWithoutCertificate("-CAfile", wrongCa.toString(), "-verify_return_error"),
                         "PEER_ALERT"),
-                new Other("a browser", () -> tls13.withoutHttp2(member), "NO_HTTP2"),
-                new Other("who goes away", () -> say(HALF_A_HELLO, false), "CLOSED"),
-                new Other(
-                        "a hello of 6 MB",
-                        () -> say("\u0016\u0003\u0001\u0000\u0005\u0001\u0060\u0000\u0000\u0000", true),
+                new OtherFailure("a client without HTTP/2", () -> tls13.withoutHttp2(credentialsDir), "NO_HTTP2"),
+                new OtherFailure(
+                        "a client that disconnects during the handshake",
+                        () -> sendPlaintext(PARTIAL_CLIENT_HELLO, false),
+                        "CLOSED"),
+                new OtherFailure(
+                        "a 6 MB ClientHello",
+                        () -> sendPlaintext("\u0016\u0003\u0001\u0000\u0005\u0001\u0060\u0000\u0000\u0000", true),
                         "MESSAGE_TOO_LARGE"));
     }
 
-    /** One says nothing, one never ends. */
+    /**
+     * Verifies the handshake timeout with two clients: one that sends nothing, and one that sends only part of its
+     * ClientHello.
+     */
     @Test
-    void whoTakesTooLong_isCutOffAndCounted(@TempDir Path another) throws Exception {
-        try (InProcessGateway strict = InProcessGateway.start(another, "--handshake-timeout", "500ms");
+    void aSlowHandshake_timesOutAndIsCounted(@TempDir Path testDir) throws Exception {
+        try (InProcessGateway strict = InProcessGateway.start(testDir, "--handshake-timeout", "500ms");
                 Socket slow = new Socket("localhost", strict.port())) {
-            slow.getOutputStream().write(HALF_A_HELLO.getBytes(StandardCharsets.ISO_8859_1));
-            try (Socket silent = new Socket("localhost", strict.port())) {
-                assertClosed(silent);
+            slow.getOutputStream().write(PARTIAL_CLIENT_HELLO.getBytes(StandardCharsets.ISO_8859_1));
+            try (Socket idle = new Socket("localhost", strict.port())) {
+                assertClosed(idle);
                 assertClosed(slow);
             }
 
-            strict.awaitLogged("a handshake failed: timeout from 127.0.0.1:");
+            strict.awaitLogged("TLS handshake failed: timeout from 127.0.0.1:");
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(strict))
                     .contains("rollcall_handshake_failures_total{reason=\"timeout\"} 2.0"));
         }
@@ -384,17 +424,21 @@ class HandshakeFailuresIT {
         socket.setSoTimeout((int) JvmSetup.TIMEOUT.toMillis());
         try {
             assertThat(socket.getInputStream().read()).isNegative();
-        } catch (SocketException reset) { // The bytes arrived after the timeout.
+        } catch (SocketException reset) { // The connection is reset if the bytes arrive after the handshake timeout.
             assertThat(reset).hasMessageContaining("reset");
         }
     }
 
-    /** @param wait for the gateway to close */
-    private static void say(String words, boolean wait) throws IOException {
+    /**
+     * Sends the text over a plain TCP connection.
+     *
+     * @param awaitClose whether to wait until the gateway closes the connection
+     */
+    private static void sendPlaintext(String text, boolean awaitClose) throws IOException {
         try (Socket socket = new Socket("localhost", gateway.port())) {
             socket.setSoTimeout((int) JvmSetup.TIMEOUT.toMillis());
-            socket.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
-            if (wait) {
+            socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+            if (awaitClose) {
                 var unused = socket.getInputStream().readAllBytes();
             }
         } catch (SocketException reset) {
@@ -404,39 +448,41 @@ class HandshakeFailuresIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("otherFailures")
-    void whateverElseFails_isCounted_andLogged_andLeavesNoLineInTheAuditLog(Other other) throws Exception {
-        long before = count(other.reason);
-        other.visit.pay();
-        awaitCount(other.reason, before + 1);
-        assertLogged(other.reason);
-        assertThat(audit.all()).noneMatch(line -> line.path("reason").asText().equals(other.reason));
+    void otherHandshakeFailures_areCountedAndLogged_butNotAudited(OtherFailure failure) throws Exception {
+        long before = count(failure.reason);
+        failure.attempt.run();
+        awaitCount(failure.reason, before + 1);
+        assertLogged(failure.reason);
+        assertThat(audit.all()).noneMatch(line -> line.path("reason").asText().equals(failure.reason));
     }
 
     @Test
-    void aFloodOfThem_isCounted_andFillsNoLog() throws Exception {
+    void aFloodOfFailures_isCounted_andItsLoggingIsRateLimited() throws Exception {
         long before = count("PLAINTEXT");
         long lines = logged("PLAINTEXT").count();
-        Instant begin = Instant.now();
+        Instant start = Instant.now();
         for (int i = 0; i < 300; i++) {
-            say("GET / HTTP/1.1\r\n\r\n", true);
+            sendPlaintext("GET / HTTP/1.1\r\n\r\n", true);
         }
         awaitCount("PLAINTEXT", before + 300);
-        long seconds = Duration.between(begin, Instant.now()).toSeconds() + 1;
+        long seconds = Duration.between(start, Instant.now()).toSeconds() + 1;
         assertThat(logged("PLAINTEXT").count() - lines)
                 .isLessThanOrEqualTo(seconds + 1)
                 .isLessThan(150);
-        AtomicInteger more = new AtomicInteger();
+        AtomicInteger extraAttempts = new AtomicInteger();
         await().until(() -> {
-            say("GET / HTTP/1.1\r\n\r\n", true);
-            more.incrementAndGet();
-            return logged("PLAINTEXT").anyMatch(line -> line.contains("more of this reason before"));
+            sendPlaintext("GET / HTTP/1.1\r\n\r\n", true);
+            extraAttempts.incrementAndGet();
+            return logged("PLAINTEXT").anyMatch(line -> line.contains("similar failures suppressed"));
         });
-        awaitCount("PLAINTEXT", before + 300 + more.get()); // or the last one may count in the next test
+        // Wait until the failure metric includes every connection attempt, so that a late increment cannot affect the
+        // next test.
+        awaitCount("PLAINTEXT", before + 300 + extraAttempts.get());
     }
 
     private static Stream<String> logged(String reason) {
-        String line = "a handshake failed: " + reason.toLowerCase(Locale.ROOT) + " from 127.0.0.1:";
-        return gateway.log().stream().filter(said -> said.contains(line));
+        String line = "TLS handshake failed: " + reason.toLowerCase(Locale.ROOT) + " from 127.0.0.1:";
+        return gateway.log().stream().filter(logLine -> logLine.contains(line));
     }
 
     private static void assertLogged(String reason) {
@@ -451,7 +497,10 @@ class HandshakeFailuresIT {
         return Long.parseLong(row.group(1));
     }
 
-    /** gRPC's channels may have tried again meanwhile. */
+    /**
+     * Waits until the failure counter reaches at least this value. The counter may go higher, because gRPC channels
+     * retry failed handshakes.
+     */
     private static void awaitAtLeast(String reason, long expected) {
         await(reason).untilAsserted(() -> assertThat(count(reason)).isGreaterThanOrEqualTo(expected));
     }

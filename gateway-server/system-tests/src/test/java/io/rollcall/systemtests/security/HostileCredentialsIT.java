@@ -9,7 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.testing.HostileCertificates;
 import io.rollcall.server.testing.HostileTokens;
-import io.rollcall.server.testing.TestGate;
+import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -32,14 +32,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The hostile certificates and tokens of the gate's own tests, against a whole gateway over real sockets. Each is
- * refused in the way it should be, in words that quote nothing of it; nothing changes in either namespace, and no
- * defect is logged.
- *
- * <p>Planted bugs: {@code jku} let through; names percent-decoded before they are read; tokens of any length; of two
- * headers the last one taken.
+ * Sends hostile certificates and tokens to a running gateway over real sockets. The inputs are the same as in the
+ * authentication unit tests. The gateway must refuse each one with the expected error, and must not echo the input. The
+ * attempts must not change any namespace or make the gateway log an internal error.
  */
-@Tag("long") // GateCertificatesTest and TokenVerifierTest check the same tables in the default run.
+@Tag("long") // EndpointCertificatesTest and TokenVerifierTest cover the same cases in the default run.
 class HostileCredentialsIT {
     private static final int ID = 3;
 
@@ -50,8 +47,11 @@ class HostileCredentialsIT {
     private static Bystanders bystanders;
     private static DevNamespace alpha;
     private static DevNamespace beta;
-    /** Of alpha's node 3, by its good certificate. */
-    private static MemberChannel connected;
+    /**
+     * The connection on which the hostile tokens are sent. The connection uses the valid certificate of node 3 in
+     * namespace alpha.
+     */
+    private static MemberChannel connection;
 
     @BeforeAll
     static void start() throws Exception {
@@ -59,17 +59,17 @@ class HostileCredentialsIT {
         alpha = gateway.certs().namespace("alpha");
         beta = gateway.certs().namespace("beta");
         bystanders = new Bystanders(gateway);
-        connected = new MemberChannel(gateway, alpha.node(ID).credential(), null);
+        connection = new MemberChannel(gateway, alpha.node(ID).credential(), null);
     }
 
     @AfterAll
     static void stop() throws Exception {
-        connected.close();
+        connection.close();
         bystanders.close();
     }
 
     @AfterEach
-    void nobodyElseNotices() {
+    void assertBystandersUnaffected() {
         bystanders.assertUndisturbed();
     }
 
@@ -79,21 +79,20 @@ class HostileCredentialsIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("certificates")
-    void aHostileCertificate_failsTheHandshake(HostileCertificates.Case bad) throws Exception {
+    void aHostileCertificate_failsTheHandshake(HostileCertificates.Case testCase) throws Exception {
         for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
-            try (MemberChannel channel = new MemberChannel(gateway, bad.shown(), protocol)) {
+            try (MemberChannel channel = new MemberChannel(gateway, testCase.chain(), protocol)) {
                 StatusRuntimeException refusal = refusal(() -> health(channel.channel()));
                 assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-                assertThat(TestGate.reason(refusal)).startsWith("no ErrorInfo");
+                assertThat(TestNodePort.reason(refusal)).startsWith("no ErrorInfo");
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void theSameCertificateWithoutFault_isLetIn(String protocol) throws Exception {
-        try (MemberChannel channel =
-                new MemberChannel(gateway, HostileCertificates.faultless(gateway.certs()), protocol)) {
+    void aValidCertificate_isAccepted(String protocol) throws Exception {
+        try (MemberChannel channel = new MemberChannel(gateway, HostileCertificates.valid(gateway.certs()), protocol)) {
             assertThat(health(channel.channel())).isEqualTo("healthy");
         }
     }
@@ -111,19 +110,19 @@ class HostileCredentialsIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("tokens")
-    void aHostileToken_isRefused_andNotQuoted(HostileTokens.Case bad) {
-        StatusRuntimeException refusal = refusal(() -> register(bad.authorization()));
+    void aHostileToken_isRefused_andNotEchoed(HostileTokens.Case testCase) {
+        StatusRuntimeException refusal = refusal(() -> register(testCase.authorization()));
 
-        assertThat(TestGate.reason(refusal))
+        assertThat(TestNodePort.reason(refusal))
                 .as(refusal.getMessage())
-                .isEqualTo(bad.expected().name());
+                .isEqualTo(testCase.expected().name());
         assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
-        bad.assertNothingSecretIn(refusal.getMessage() + refusal.getTrailers());
+        testCase.assertNothingSecretIn(refusal.getMessage() + refusal.getTrailers());
     }
 
     private static void register(List<String> authorization) {
-        var unused = GatewayServiceGrpc.newBlockingStub(connected.channel())
-                .withCallCredentials(TestGate.authorization(authorization))
+        var unused = GatewayServiceGrpc.newBlockingStub(connection.channel())
+                .withCallCredentials(TestNodePort.authorization(authorization))
                 .withDeadlineAfter(JvmSetup.TIMEOUT)
                 .registerNode(RegisterNodeRequest.newBuilder()
                         .setNodeId(ID)
@@ -132,18 +131,18 @@ class HostileCredentialsIT {
                         .build());
     }
 
-    /** The connection that all those tokens came on is none the worse for them. */
+    /** Verifies that the connection used for the hostile tokens still accepts a valid token. */
     @Test
-    void aGoodTokenAfterwards_isLetIn() {
-        var answer = GatewayServiceGrpc.newBlockingStub(connected.channel())
-                .withCallCredentials(TestGate.bearer(alpha.node(ID).token()))
+    void aValidTokenOnTheSameConnection_isAccepted() {
+        var response = GatewayServiceGrpc.newBlockingStub(connection.channel())
+                .withCallCredentials(TestNodePort.bearer(alpha.node(ID).token()))
                 .getStats(io.rollcall.v1.GetStatsRequest.getDefaultInstance());
-        assertThat(answer.getTotalNodes()).isZero();
+        assertThat(response.getTotalNodes()).isZero();
     }
 
     private static StatusRuntimeException refusal(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
         StatusRuntimeException refusal = catchThrowableOfType(StatusRuntimeException.class, call);
-        assertThat(refusal).as("let in").isNotNull();
+        assertThat(refusal).as("the call must be refused").isNotNull();
         return refusal;
     }
 }

@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.testing.HostileTokens;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -37,20 +37,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a member with good credentials may write into a registration, and must not. Each is refused with its code, in
- * words that quote nothing of it; nothing changes, and no defect is logged.
- *
- * <p>Planted bug, and gRPC's own way: requests read in front of the interceptors.
+ * Tests invalid registration fields from an authenticated node. Each request must be refused with the expected status,
+ * and the error must not echo the input. The requests must not change any namespace or make the gateway log an internal
+ * error.
  */
 class HostileFieldsIT {
     private static final int ID = 3;
-    private static final String MARK = HostileTokens.MARK;
+    private static final String MARKER = HostileTokens.MARK;
     private static final MethodDescriptor<byte[], byte[]> REGISTER = MethodDescriptor.newBuilder(
                     AnyCall.BYTES, AnyCall.BYTES)
             .setType(MethodType.UNARY)
             .setFullMethodName(GatewayServiceGrpc.getRegisterNodeMethod().getFullMethodName())
             .build();
-    private static final RegisterNodeRequest GOOD = RegisterNodeRequest.newBuilder()
+    private static final RegisterNodeRequest VALID = RegisterNodeRequest.newBuilder()
             .setNodeId(ID)
             .setIpAddress("10.0.0.3")
             .setPort(5000)
@@ -61,98 +60,98 @@ class HostileFieldsIT {
 
     private static InProcessGateway gateway;
     private static Bystanders bystanders;
-    private static MemberChannel member;
+    private static MemberChannel nodeChannel;
 
     @BeforeAll
     static void start() throws Exception {
         gateway = EXTENSION.gateway();
         bystanders = new Bystanders(gateway);
-        Member three = gateway.certs().namespace("alpha").node(ID);
-        member = new MemberChannel(gateway, three.credential(), three.token());
+        DevCredentials credentials = gateway.certs().namespace("alpha").node(ID);
+        nodeChannel = new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     @AfterAll
     static void stop() throws Exception {
-        member.close();
+        nodeChannel.close();
         bystanders.close();
     }
 
     @AfterEach
-    void nobodyElseNotices() {
+    void assertBystandersUnaffected() {
         bystanders.assertUndisturbed();
     }
 
-    /** A registration, as it goes out, and the code and reason that it comes back with. */
-    record Case(String what, String expected, byte[] message) {
+    /** A serialized registration request, and the status code and reason with which it must be refused. */
+    record Case(String label, String expected, byte[] message) {
         @Override
         public String toString() {
-            return what;
+            return label;
         }
     }
 
-    private static Case bad(String what, UnaryOperator<RegisterNodeRequest.Builder> fault) {
+    private static Case invalidField(String label, UnaryOperator<RegisterNodeRequest.Builder> fault) {
         return new Case(
-                what,
+                label,
                 "INVALID_ARGUMENT BAD_FIELD",
-                fault.apply(GOOD.toBuilder()).build().toByteArray());
+                fault.apply(VALID.toBuilder()).build().toByteArray());
     }
 
-    private static Case bytes(String what, ByteString behind) {
+    private static Case withTrailingBytes(String label, ByteString suffix) {
         return new Case(
-                what,
+                label,
                 "INVALID_ARGUMENT BAD_MESSAGE",
-                GOOD.toByteString().concat(behind).toByteArray());
+                VALID.toByteString().concat(suffix).toByteArray());
     }
 
     static Stream<Case> hosts() {
         return Stream.of(
                         "",
-                        "<script>" + MARK + "</script>",
-                        "\"><img src=" + MARK + ">",
-                        MARK + "; rm -rf /",
-                        "$(" + MARK + ")",
-                        "`" + MARK + "`",
-                        "${jndi:ldap://" + MARK + "/x}",
+                        "<script>" + MARKER + "</script>",
+                        "\"><img src=" + MARKER + ">",
+                        MARKER + "; rm -rf /",
+                        "$(" + MARKER + ")",
+                        "`" + MARKER + "`",
+                        "${jndi:ldap://" + MARKER + "/x}",
                         "-rf",
-                        "-oProxyCommand=" + MARK,
-                        "../../" + MARK,
-                        "http://" + MARK,
-                        MARK + ":80@x",
-                        "a " + MARK,
-                        "a\n" + MARK,
-                        MARK + "\0",
-                        MARK + "\u202E",
+                        "-oProxyCommand=" + MARKER,
+                        "../../" + MARKER,
+                        "http://" + MARKER,
+                        MARKER + ":80@x",
+                        "a " + MARKER,
+                        "a\n" + MARKER,
+                        MARKER + "\0",
+                        MARKER + "\u202E",
                         "h\u00F6st",
                         "[::1",
                         "[node-7]",
                         "[10.0.0.7]",
-                        "::1%\n" + MARK,
-                        "%s%n" + MARK,
-                        "=cmd|" + MARK,
+                        "::1%\n" + MARKER,
+                        "%s%n" + MARKER,
+                        "=cmd|" + MARKER,
                         "a".repeat(254))
-                .map(host -> bad("host " + visible(host), it -> it.setIpAddress(host)));
+                .map(host -> invalidField("host " + printable(host), request -> request.setIpAddress(host)));
     }
 
     static Stream<Case> numbers() {
         return Stream.of(
-                bad("port 0", it -> it.setPort(0)),
-                bad("port -1", it -> it.setPort(-1)),
-                bad("port 65536", it -> it.setPort(65_536)),
-                bad("the largest port", it -> it.setPort(Integer.MAX_VALUE)),
-                bad("the smallest port", it -> it.setPort(Integer.MIN_VALUE)),
-                bad("node 0", it -> it.setNodeId(0)),
-                bad("node -3", it -> it.setNodeId(-3)),
+                invalidField("port 0", request -> request.setPort(0)),
+                invalidField("port -1", request -> request.setPort(-1)),
+                invalidField("port 65536", request -> request.setPort(65_536)),
+                invalidField("port Integer.MAX_VALUE", request -> request.setPort(Integer.MAX_VALUE)),
+                invalidField("port Integer.MIN_VALUE", request -> request.setPort(Integer.MIN_VALUE)),
+                invalidField("node 0", request -> request.setNodeId(0)),
+                invalidField("node -3", request -> request.setNodeId(-3)),
                 new Case(
-                        "another node",
+                        "another node's id",
                         "PERMISSION_DENIED NOT_PERMITTED",
-                        GOOD.toBuilder().setNodeId(4).build().toByteArray()),
-                bad("a negative epoch", it -> it.setMemberOfEpoch(-1)),
-                bad("a negative limit", it -> it.setNodesLimit(-1)));
+                        VALID.toBuilder().setNodeId(4).build().toByteArray()),
+                invalidField("a negative epoch", request -> request.setMemberOfEpoch(-1)),
+                invalidField("a negative limit", request -> request.setNodesLimit(-1)));
     }
 
-    static Stream<Case> words() {
+    static Stream<Case> unsafeCharacters() {
         List<Case> cases = new ArrayList<>();
-        for (String word : List.of(
+        for (String unsafeText : List.of(
                 "\0",
                 "\u0007",
                 "\u001B[2J",
@@ -171,69 +170,74 @@ class HostileFieldsIT {
                 "\uFFFF",
                 Character.toString(0xE0041),
                 Character.toString(0x10FFFF))) {
-            String hostile = MARK + word + MARK;
-            cases.add(bad("capability " + visible(hostile), it -> it.addCapabilities(hostile)));
-            cases.add(bad("metadata key " + visible(hostile), it -> it.putMetadata(hostile, "x")));
-            cases.add(bad("metadata value " + visible(hostile), it -> it.putMetadata("x", hostile)));
+            String hostile = MARKER + unsafeText + MARKER;
+            cases.add(invalidField("capability " + printable(hostile), request -> request.addCapabilities(hostile)));
+            cases.add(invalidField("metadata key " + printable(hostile), request -> request.putMetadata(hostile, "x")));
+            cases.add(
+                    invalidField("metadata value " + printable(hostile), request -> request.putMetadata("x", hostile)));
         }
         return cases.stream();
     }
 
     static Stream<Case> sizes() {
         return Stream.of(
-                bad("an empty capability", it -> it.addCapabilities("")),
-                bad("a long capability", it -> it.addCapabilities("x".repeat(129))),
-                bad("65 capabilities", it -> it.addAllCapabilities(Collections.nCopies(65, "x"))),
-                bad("10,000 capabilities", it -> it.addAllCapabilities(Collections.nCopies(10_000, "x"))),
+                invalidField("an empty capability", request -> request.addCapabilities("")),
+                invalidField("a long capability", request -> request.addCapabilities("x".repeat(129))),
+                invalidField("65 capabilities", request -> request.addAllCapabilities(Collections.nCopies(65, "x"))),
+                invalidField(
+                        "10,000 capabilities", request -> request.addAllCapabilities(Collections.nCopies(10_000, "x"))),
                 new Case(
                         "100,000 capabilities",
                         "RESOURCE_EXHAUSTED",
-                        GOOD.toBuilder()
+                        VALID.toBuilder()
                                 .addAllCapabilities(Collections.nCopies(100_000, "x"))
                                 .build()
                                 .toByteArray()),
-                bad("an empty key", it -> it.putMetadata("", "x")),
-                bad("a long key", it -> it.putMetadata("x".repeat(129), "x")),
-                bad("a long value", it -> it.putMetadata("x", "x".repeat(1_025))),
-                bad("a very long value", it -> it.putMetadata("x", MARK.repeat(7_000))),
-                bad("65 entries", it -> entries(it, 65, 1)),
-                bad("64 KiB of metadata", it -> entries(it, 60, 1_000)),
+                invalidField("an empty key", request -> request.putMetadata("", "x")),
+                invalidField("a long key", request -> request.putMetadata("x".repeat(129), "x")),
+                invalidField("a long value", request -> request.putMetadata("x", "x".repeat(1_025))),
+                invalidField("a very long value", request -> request.putMetadata("x", MARKER.repeat(7_000))),
+                invalidField("65 entries", request -> withMetadataEntries(request, 65, 1)),
+                invalidField("64 KiB of metadata", request -> withMetadataEntries(request, 60, 1_000)),
                 new Case(
                         "a megabyte of metadata",
                         "RESOURCE_EXHAUSTED",
-                        entries(GOOD.toBuilder(), 1_000, 1_000).build().toByteArray()));
+                        withMetadataEntries(VALID.toBuilder(), 1_000, 1_000)
+                                .build()
+                                .toByteArray()));
     }
 
-    private static RegisterNodeRequest.Builder entries(RegisterNodeRequest.Builder it, int count, int length) {
-        IntStream.range(0, count).forEach(i -> it.putMetadata("key-" + i, "x".repeat(length)));
-        return it;
+    private static RegisterNodeRequest.Builder withMetadataEntries(
+            RegisterNodeRequest.Builder request, int count, int length) {
+        IntStream.range(0, count).forEach(i -> request.putMetadata("key-" + i, "x".repeat(length)));
+        return request;
     }
 
-    /** What no protobuf library would send. */
+    /** Returns requests whose bytes are malformed in ways that no protobuf library would produce. */
     static Stream<Case> rawBytes() {
         List<Case> cases = new ArrayList<>();
         for (byte[] text : List.of(
                 new byte[] {(byte) 0xED, (byte) 0xA0, (byte) 0x80}, // a lone surrogate
-                new byte[] {(byte) 0xC0, (byte) 0x80}, // NUL the long way
-                new byte[] {(byte) 0xE2, (byte) 0x82}, // cut short
+                new byte[] {(byte) 0xC0, (byte) 0x80}, // an overlong encoding of NUL
+                new byte[] {(byte) 0xE2, (byte) 0x82}, // a truncated sequence
                 new byte[] {(byte) 0xFF, (byte) 0xFE},
                 new byte[] {'h', '0', 's', 't', 'i', 'l', 'e', (byte) 0x80})) {
             String hex = java.util.HexFormat.of().formatHex(text);
-            ByteString bad = ByteString.copyFrom(text);
-            cases.add(bytes("host of bytes " + hex, field(2, bad)));
-            cases.add(bytes("capability of bytes " + hex, field(4, bad)));
-            cases.add(bytes("metadata key of bytes " + hex, field(5, field(1, bad))));
-            cases.add(bytes("metadata value of bytes " + hex, field(5, field(2, bad))));
+            ByteString invalidUtf8 = ByteString.copyFrom(text);
+            cases.add(withTrailingBytes("host with invalid UTF-8 " + hex, field(2, invalidUtf8)));
+            cases.add(withTrailingBytes("capability with invalid UTF-8 " + hex, field(4, invalidUtf8)));
+            cases.add(withTrailingBytes("metadata key with invalid UTF-8 " + hex, field(5, field(1, invalidUtf8))));
+            cases.add(withTrailingBytes("metadata value with invalid UTF-8 " + hex, field(5, field(2, invalidUtf8))));
         }
-        cases.add(bytes("a number without end", hex("08ffffffffffffffffffffff")));
-        cases.add(bytes("a length beyond the end", hex("12ff7f")));
-        cases.add(bytes("a negative length", hex("12ffffffffffffffffff01")));
-        cases.add(bytes("field 0", hex("0200")));
-        cases.add(bytes("a wire type that is none", hex("0f")));
-        cases.add(bytes("the end of a group that never began", hex("0c")));
-        cases.add(bytes("a group that never ends", hex("0b")));
-        cases.add(bytes("groups without end", hex("7b".repeat(10_000))));
-        cases.add(bytes("a tag cut short", hex("ff")));
+        cases.add(withTrailingBytes("an unterminated varint", hex("08ffffffffffffffffffffff")));
+        cases.add(withTrailingBytes("a length that exceeds the message", hex("12ff7f")));
+        cases.add(withTrailingBytes("a negative length", hex("12ffffffffffffffffff01")));
+        cases.add(withTrailingBytes("field 0", hex("0200")));
+        cases.add(withTrailingBytes("an invalid wire type", hex("0f")));
+        cases.add(withTrailingBytes("an end-group tag without a start", hex("0c")));
+        cases.add(withTrailingBytes("an unterminated group", hex("0b")));
+        cases.add(withTrailingBytes("deeply nested groups", hex("7b".repeat(10_000))));
+        cases.add(withTrailingBytes("a truncated tag", hex("ff")));
         return cases.stream();
     }
 
@@ -249,28 +253,28 @@ class HostileFieldsIT {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"hosts", "numbers", "words", "sizes", "rawBytes"})
-    void aHostileRegistration_isRefused_andNotQuoted(Case bad) {
+    @MethodSource({"hosts", "numbers", "unsafeCharacters", "sizes", "rawBytes"})
+    void aHostileRegistration_isRefused_andNotEchoed(Case testCase) {
         StatusRuntimeException refusal = catchThrowableOfType(
                 StatusRuntimeException.class,
                 () -> ClientCalls.blockingUnaryCall(
-                        member.channel(),
+                        nodeChannel.channel(),
                         REGISTER,
                         CallOptions.DEFAULT.withDeadlineAfter(JvmSetup.TIMEOUT),
-                        bad.message()));
+                        testCase.message()));
 
-        assertThat(refusal).as("let in").isNotNull();
-        assertThat(LongLivedClient.reason(refusal)).as(refusal.getMessage()).isEqualTo(bad.expected());
+        assertThat(refusal).as("the call must be refused").isNotNull();
+        assertThat(LongLivedClient.reason(refusal)).as(refusal.getMessage()).isEqualTo(testCase.expected());
         assertThat(refusal.getStatus().getCode()).isNotIn(Status.Code.UNKNOWN, Status.Code.INTERNAL);
-        assertThat(refusal.getMessage() + refusal.getTrailers()).doesNotContain(MARK);
+        assertThat(refusal.getMessage() + refusal.getTrailers()).doesNotContain(MARKER);
     }
 
-    private static String visible(String text) {
-        StringBuilder shown = new StringBuilder();
+    private static String printable(String text) {
+        StringBuilder escaped = new StringBuilder();
         text.codePoints()
                 .limit(40)
                 .forEach(c ->
-                        shown.append(c >= ' ' && c < 0x7F ? Character.toString(c) : "U+" + Integer.toHexString(c)));
-        return shown.toString();
+                        escaped.append(c >= ' ' && c < 0x7F ? Character.toString(c) : "U+" + Integer.toHexString(c)));
+        return escaped.toString();
     }
 }

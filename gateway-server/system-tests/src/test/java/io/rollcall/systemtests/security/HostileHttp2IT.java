@@ -3,7 +3,7 @@ package io.rollcall.systemtests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.Member;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -36,15 +36,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Frames that a member's own client would never send, on a connection that the gateway has let in. It is cut off or
- * refused, and after each attack the gateway answers others as before, and has logged no defect.
- *
- * <p>Planted bugs: resets not counted; incomplete requests not counted; what gRPC tells of broken frames let into the log.
+ * Tests HTTP/2 attacks on an authenticated connection. The gateway must close the connection or refuse the stream.
+ * After each attack, the gateway must still serve other clients and must not have logged an internal error.
  */
 @Timeout(120)
 class HostileHttp2IT {
     private static final String STATS = "rollcall.v1.GatewayService/GetStats";
-    private static final int MANY = 20_000;
+    private static final int FLOOD_SIZE = 20_000;
 
     @RegisterExtension
     static final GatewayExtension EXTENSION = GatewayExtension.with();
@@ -55,7 +53,7 @@ class HostileHttp2IT {
     @BeforeAll
     static void start() throws Exception {
         gateway = EXTENSION.gateway();
-        Member other = gateway.certs().namespace("beta").node(1);
+        DevCredentials other = gateway.certs().namespace("beta").node(1);
         bystander = new MemberChannel(gateway, other.credential(), other.token());
     }
 
@@ -65,7 +63,7 @@ class HostileHttp2IT {
     }
 
     @AfterEach
-    void othersAreAnsweredAsBefore() {
+    void assertBystanderUnaffected() {
         var stats = GatewayServiceGrpc.newBlockingStub(bystander.channel())
                 .withDeadlineAfter(JvmSetup.TIMEOUT)
                 .getStats(GetStatsRequest.getDefaultInstance());
@@ -83,43 +81,46 @@ class HostileHttp2IT {
                 "Bearer " + gateway.certs().namespace("alpha").node(1).token());
     }
 
-    /** Writes until done or cut off. */
+    /** An attack that writes frames to a connection until all frames are sent or the gateway closes the connection. */
     private interface Attack {
-        void on(RawHttp2 connection) throws IOException;
+        void run(RawHttp2 connection) throws IOException;
     }
 
-    private static void untilCutOff(RawHttp2 connection, Attack attack) throws IOException {
+    private static void runUntilDisconnected(RawHttp2 connection, Attack attack) throws IOException {
         try {
-            attack.on(connection);
-        } catch (SocketException | SSLException cutOff) {
-            assertThat(cutOff).isNotNull(); // the gateway hung up while the attack went on
+            attack.run(connection);
+        } catch (SocketException | SSLException disconnected) {
+            assertThat(disconnected).isNotNull(); // The gateway closed the connection during the attack.
         }
     }
 
-    /** CVE-2023-44487. */
+    /** Runs the Rapid Reset attack (CVE-2023-44487), in which the client opens streams and cancels them immediately. */
     @Test
-    void rapidReset_endsTheConnection() throws Exception {
+    void rapidReset_closesTheConnection() throws Exception {
         byte[] call = RawHttp2.call(STATS, token());
         byte[] cancel = {0, 0, 0, 8};
         try (RawHttp2 connection = connect()) {
-            untilCutOff(connection, it -> {
-                for (int stream = 1; stream < 2 * MANY; stream += 2) {
-                    it.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, call)
+            runUntilDisconnected(connection, attacker -> {
+                for (int stream = 1; stream < 2 * FLOOD_SIZE; stream += 2) {
+                    attacker.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, call)
                             .frame(RawHttp2.RST_STREAM, 0, stream, cancel)
                             .flush();
                 }
             });
-            connection.awaitEnd();
+            connection.awaitDisconnect();
         }
     }
 
-    /** CVE-2025-8671: the client has the gateway reset its calls, one by one, so that nobody counts the client's. */
+    /**
+     * Variants of the MadeYouReset attack (CVE-2025-8671). The server limits how many streams a client may reset. To
+     * bypass that limit, the client sends invalid frames that make the server reset each stream instead.
+     */
     enum MadeYouReset {
-        A_WINDOW_OF_NOTHING(RawHttp2.WINDOW_UPDATE, 0, new byte[4]),
-        A_WINDOW_BEYOND_ALL(RawHttp2.WINDOW_UPDATE, 0, new byte[] {127, -1, -1, -1}),
-        A_PRIORITY_CUT_SHORT(RawHttp2.PRIORITY, 0, new byte[4]),
-        DATA_AFTER_THE_END(RawHttp2.DATA, RawHttp2.END_STREAM, new byte[1]),
-        HEADERS_AFTER_THE_END(RawHttp2.HEADERS, RawHttp2.END_STREAM | RawHttp2.END_HEADERS, new byte[0]);
+        ZERO_WINDOW_INCREMENT(RawHttp2.WINDOW_UPDATE, 0, new byte[4]),
+        WINDOW_OVERFLOW(RawHttp2.WINDOW_UPDATE, 0, new byte[] {127, -1, -1, -1}),
+        TRUNCATED_PRIORITY(RawHttp2.PRIORITY, 0, new byte[4]),
+        DATA_AFTER_END_STREAM(RawHttp2.DATA, RawHttp2.END_STREAM, new byte[1]),
+        HEADERS_AFTER_END_STREAM(RawHttp2.HEADERS, RawHttp2.END_STREAM | RawHttp2.END_HEADERS, new byte[0]);
 
         private final int type;
         private final int flags;
@@ -134,157 +135,175 @@ class HostileHttp2IT {
 
     @ParameterizedTest
     @EnumSource
-    void resetsThatTheClientProvokes_endTheConnection(MadeYouReset how) throws Exception {
+    void provokedServerResets_closeTheConnection(MadeYouReset variant) throws Exception {
         byte[] call = RawHttp2.call(STATS, token());
-        boolean isAfterTheEnd = (how.flags & RawHttp2.END_STREAM) != 0;
-        int flags = RawHttp2.END_HEADERS | (isAfterTheEnd ? RawHttp2.END_STREAM : 0);
+        boolean isAfterEndStream = (variant.flags & RawHttp2.END_STREAM) != 0;
+        int flags = RawHttp2.END_HEADERS | (isAfterEndStream ? RawHttp2.END_STREAM : 0);
         try (RawHttp2 connection = connect()) {
-            untilCutOff(connection, it -> {
-                for (int stream = 1; stream < 2 * MANY; stream += 2) {
-                    it.frame(RawHttp2.HEADERS, flags, stream, call)
-                            .frame(how.type, how.flags, stream, how.payload)
+            runUntilDisconnected(connection, attacker -> {
+                for (int stream = 1; stream < 2 * FLOOD_SIZE; stream += 2) {
+                    attacker.frame(RawHttp2.HEADERS, flags, stream, call)
+                            .frame(variant.type, variant.flags, stream, variant.payload)
                             .flush();
                 }
             });
-            connection.awaitEnd();
-        }
-    }
-
-    /** What costs the gateway no more than reading it is answered or cut off, as it likes. */
-    static Stream<Arguments> idleFrames() {
-        return Stream.of(
-                Arguments.of("priorities of streams that are not there", RawHttp2.PRIORITY, 3, new byte[5]),
-                Arguments.of("priorities of each other", RawHttp2.PRIORITY, 5, new byte[] {0, 0, 0, 3, 7}),
-                Arguments.of("data without content", RawHttp2.DATA, 1, new byte[0]),
-                Arguments.of("windows a byte wider", RawHttp2.WINDOW_UPDATE, 0, new byte[] {0, 0, 0, 1}),
-                Arguments.of("acknowledged pings that nobody sent", RawHttp2.PING, -1, new byte[8]),
-                Arguments.of("frames that nobody knows", 77, 0, new byte[8]));
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("idleFrames")
-    void idleFramesWithoutEnd_costNobodyElseAnything(String what, int type, int stream, byte[] payload)
-            throws Exception {
-        byte[] call = RawHttp2.call(STATS, token());
-        int flags = stream == -1 ? RawHttp2.ACK : 0;
-        try (RawHttp2 connection = connect()) {
-            untilCutOff(connection, it -> {
-                it.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, call);
-                for (int i = 0; i < 2 * MANY; i++) {
-                    boolean isAnother = type == RawHttp2.PRIORITY;
-                    it.frame(type, flags, isAnother ? stream + 2 * i : Math.max(0, stream), payload);
-                }
-                it.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, new byte[5]).flush();
-            });
-            // UNKNOWN: gRPC's own reader stumbles over data without content, and ends the call that brought it.
-            String end = connection.endOf(1);
-            assertThat(end).as(connection.said()).isIn("OK", "cut off", type == RawHttp2.DATA ? "UNKNOWN" : "OK");
+            connection.awaitDisconnect();
         }
     }
 
     /**
-     * Frames that only look small: what they say is kept in a table, and may be said again in one byte (RFC 7541 §7.3).
+     * Returns frames that the gateway only has to read and discard. The gateway may either tolerate a flood of these
+     * frames or close the connection.
+     */
+    static Stream<Arguments> noOpFrames() {
+        return Stream.of(
+                Arguments.of("PRIORITY frames for idle streams", RawHttp2.PRIORITY, 3, new byte[5]),
+                Arguments.of("PRIORITY frames that depend on another idle stream", RawHttp2.PRIORITY, 5, new byte[] {
+                    0, 0, 0, 3, 7
+                }),
+                Arguments.of("empty DATA frames", RawHttp2.DATA, 1, new byte[0]),
+                Arguments.of("one-byte WINDOW_UPDATE frames", RawHttp2.WINDOW_UPDATE, 0, new byte[] {0, 0, 0, 1}),
+                Arguments.of("unsolicited PING acknowledgments", RawHttp2.PING, -1, new byte[8]),
+                Arguments.of("frames of an unknown type", 77, 0, new byte[8]));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("noOpFrames")
+    void aFloodOfNoOpFrames_doesNotAffectOtherClients(String label, int type, int stream, byte[] payload)
+            throws Exception {
+        byte[] call = RawHttp2.call(STATS, token());
+        int flags = stream == -1 ? RawHttp2.ACK : 0;
+        try (RawHttp2 connection = connect()) {
+            runUntilDisconnected(connection, attacker -> {
+                attacker.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, call);
+                for (int i = 0; i < 2 * FLOOD_SIZE; i++) {
+                    boolean usesNewStream = type == RawHttp2.PRIORITY;
+                    attacker.frame(type, flags, usesNewStream ? stream + 2 * i : Math.max(0, stream), payload);
+                }
+                attacker.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, new byte[5])
+                        .flush();
+            });
+            // gRPC's message decoder can fail on empty DATA frames, so status UNKNOWN is also acceptable after a flood
+            // of DATA frames.
+            String outcome = connection.awaitOutcome(1);
+            assertThat(outcome)
+                    .as(connection.received())
+                    .isIn("OK", "disconnected", type == RawHttp2.DATA ? "UNKNOWN" : "OK");
+        }
+    }
+
+    /**
+     * Returns an HPACK bomb and several malformed header blocks. An HPACK bomb stores one large header in the dynamic
+     * table, and then repeats the header many times using one-byte references (RFC 7541 §7.3).
      */
     static Stream<Arguments> headerBombs() throws IOException {
         ByteArrayOutputStream bomb = new ByteArrayOutputStream();
         bomb.write(RawHttp2.call(STATS, Map.of()));
-        bomb.write(0x40); // kept: a name of one letter, and a value of 3,900
+        bomb.write(0x40); // Add a header named "x" with a 3,900-byte value to the dynamic table.
         bomb.write(new byte[] {1, 'x', 127, (byte) (3_900 - 127 & 127 | 128), (3_900 - 127) >> 7});
         bomb.write(new byte[3_900]);
-        byte[] again = new byte[8_000];
-        Arrays.fill(again, (byte) (0x80 | 62));
-        bomb.write(again);
+        byte[] references = new byte[8_000];
+        Arrays.fill(references, (byte) (0x80 | 62));
+        bomb.write(references);
         return Stream.of(
-                Arguments.of("a header said 8,000 times in a byte each", bomb.toByteArray()),
-                Arguments.of("a header of no index", new byte[] {(byte) 0x80}),
-                Arguments.of("a header beyond the table", new byte[] {(byte) 0xFF, (byte) 0xFF, 0x7F}),
-                Arguments.of("an index without end", new byte[] {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1}),
-                Arguments.of("a text longer than the frame", new byte[] {0, 127, -1, -1, -1, 7}),
-                Arguments.of("a table of a gigabyte", new byte[] {0x3F, -31, -1, -1, -1, 3}),
-                Arguments.of("letters that end nowhere", new byte[] {0, (byte) 0x84, -1, -1, -1, -1}));
+                Arguments.of("a large header referenced 8,000 times", bomb.toByteArray()),
+                Arguments.of("index 0", new byte[] {(byte) 0x80}),
+                Arguments.of("an index outside the table", new byte[] {(byte) 0xFF, (byte) 0xFF, 0x7F}),
+                Arguments.of("an unterminated index", new byte[] {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1}),
+                Arguments.of("a string longer than the frame", new byte[] {0, 127, -1, -1, -1, 7}),
+                Arguments.of("a table size of 1 GiB", new byte[] {0x3F, -31, -1, -1, -1, 3}),
+                Arguments.of("an invalid Huffman encoding", new byte[] {0, (byte) 0x84, -1, -1, -1, -1}));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("headerBombs")
-    void headerBombs_areRefused(String what, byte[] block) throws Exception {
+    void headerBombs_areRefused(String label, byte[] block) throws Exception {
         try (RawHttp2 connection = connect()) {
-            untilCutOff(
-                    connection, it -> it.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, block)
-                            .flush());
-            assertThat(connection.endOf(1)).isIn("HTTP 431", "reset", "cut off");
+            runUntilDisconnected(connection, attacker -> attacker.frame(
+                            RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, block)
+                    .flush());
+            assertThat(connection.awaitOutcome(1)).isIn("HTTP 431", "reset", "disconnected");
         }
     }
 
-    /** Slow ones each hold a call; a connection has a hundred, and its namespace so many connections. */
+    /**
+     * Verifies that a connection cannot hold more than 100 incomplete requests, each of which occupies a stream.
+     * Together with the per-namespace connection limit, this bounds the number of incomplete requests per tenant.
+     */
     @Test
-    void callsBeyondTheLimit_thatNeverSayAllTheyHave_areRefused() throws Exception {
+    void incompleteCallsOverTheStreamLimit_areRefused() throws Exception {
         byte[] call = RawHttp2.call(STATS, token());
-        byte[] half = {0, 0, 0, 0};
-        int most = 100;
+        byte[] partialPrefix = {0, 0, 0, 0};
+        int maxStreams = 100;
         try (RawHttp2 connection = connect()) {
-            for (int i = 0; i <= most; i++) {
+            for (int i = 0; i <= maxStreams; i++) {
                 connection
                         .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1 + 2 * i, call)
-                        .frame(RawHttp2.DATA, 0, 1 + 2 * i, half);
+                        .frame(RawHttp2.DATA, 0, 1 + 2 * i, partialPrefix);
             }
             connection.flush();
-            assertThat(connection.endOf(1 + 2 * most)).isIn("reset", "cut off");
+            assertThat(connection.awaitOutcome(1 + 2 * maxStreams)).isIn("reset", "disconnected");
         }
     }
 
-    /** CVE-2024-27316: a header block that never ends. */
+    /**
+     * Runs the CONTINUATION flood attack (CVE-2024-27316), in which the client sends a header block that never ends.
+     */
     @Test
-    void continuationsWithoutEnd_endTheConnection() throws Exception {
-        continuations(RawHttp2.call(STATS, Map.of("x-more", "x".repeat(8_000))));
+    void aContinuationFlood_closesTheConnection() throws Exception {
+        assertContinuationFloodIsStopped(RawHttp2.call(STATS, Map.of("x-more", "x".repeat(8_000))));
     }
 
     @Test
-    void continuationsWithoutContent_endTheConnection() throws Exception {
-        continuations(new byte[0]);
+    void anEmptyContinuationFlood_closesTheConnection() throws Exception {
+        assertContinuationFloodIsStopped(new byte[0]);
     }
 
-    private static void continuations(byte[] more) throws Exception {
+    private static void assertContinuationFloodIsStopped(byte[] fragment) throws Exception {
         byte[] call = RawHttp2.call(STATS, Map.of());
         try (RawHttp2 connection = connect()) {
-            untilCutOff(connection, it -> {
-                it.frame(RawHttp2.HEADERS, 0, 1, call);
-                for (int i = 0; i < MANY; i++) {
-                    it.frame(RawHttp2.CONTINUATION, 0, 1, more).flush();
+            runUntilDisconnected(connection, attacker -> {
+                attacker.frame(RawHttp2.HEADERS, 0, 1, call);
+                for (int i = 0; i < FLOOD_SIZE; i++) {
+                    attacker.frame(RawHttp2.CONTINUATION, 0, 1, fragment).flush();
                 }
             });
-            connection.awaitEnd();
+            connection.awaitDisconnect();
         }
     }
 
     @Test
-    void pingsWithoutEnd_endTheConnection() throws Exception {
+    void aPingFlood_closesTheConnection() throws Exception {
         byte[] ping = new byte[8];
         try (RawHttp2 connection = connect()) {
-            untilCutOff(connection, it -> {
-                for (int i = 0; i < MANY; i++) {
-                    it.frame(RawHttp2.PING, 0, 0, ping).flush();
+            runUntilDisconnected(connection, attacker -> {
+                for (int i = 0; i < FLOOD_SIZE; i++) {
+                    attacker.frame(RawHttp2.PING, 0, 0, ping).flush();
                 }
             });
             int enhanceYourCalm = 11;
-            assertThat(connection.awaitEnd()).isIn(enhanceYourCalm, -1);
+            assertThat(connection.awaitDisconnect()).isIn(enhanceYourCalm, -1);
         }
     }
 
-    /** The answers are not read: they must not pile up. */
+    /**
+     * The client sends SETTINGS frames but never reads the acknowledgments. The gateway must close the connection
+     * rather than queue acknowledgments without limit.
+     */
     @Test
-    void settingsWithoutEnd_endTheConnection() throws Exception {
-        ByteBuffer thousand = ByteBuffer.allocate(9_000);
-        while (thousand.hasRemaining()) {
-            thousand.put(new byte[] {0, 0, 0, RawHttp2.SETTINGS, 0, 0, 0, 0, 0});
+    void aSettingsFlood_closesTheConnection() throws Exception {
+        ByteBuffer settingsFrames = ByteBuffer.allocate(9_000);
+        while (settingsFrames.hasRemaining()) {
+            settingsFrames.put(new byte[] {0, 0, 0, RawHttp2.SETTINGS, 0, 0, 0, 0, 0});
         }
         try (RawHttp2 connection = connect()) {
-            untilCutOff(connection, it -> {
+            runUntilDisconnected(connection, attacker -> {
                 for (int i = 0; i < 1_000; i++) {
-                    it.raw(thousand.array());
+                    attacker.raw(settingsFrames.array());
                 }
-                it.flush();
+                attacker.flush();
             });
-            connection.awaitEnd();
+            connection.awaitDisconnect();
         }
     }
 
@@ -293,12 +312,13 @@ class HostileHttp2IT {
         byte[] call = RawHttp2.call(STATS, Map.of("x-large", "x".repeat(12_000)));
         try (RawHttp2 connection = connect()) {
             connection.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, call).flush();
-            assertThat(firstAnswerOf(connection, 1)).isIn(RawHttp2.HEADERS, RawHttp2.RST_STREAM, RawHttp2.GO_AWAY);
+            assertThat(firstResponseFrameType(connection, 1))
+                    .isIn(RawHttp2.HEADERS, RawHttp2.RST_STREAM, RawHttp2.GO_AWAY);
         }
     }
 
     @Test
-    void aMessageThatIsTooLarge_isRefused_beforeItIsThere() throws Exception {
+    void anOversizedMessage_isRefusedBeforeItsBodyArrives() throws Exception {
         byte[] call = RawHttp2.call(STATS, token());
         byte[] gigabyte = ByteBuffer.allocate(5).put((byte) 0).putInt(1 << 30).array();
         try (RawHttp2 connection = connect()) {
@@ -306,98 +326,107 @@ class HostileHttp2IT {
                     .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, call)
                     .frame(RawHttp2.DATA, 0, 1, gigabyte)
                     .flush();
-            assertThat(firstAnswerOf(connection, 1)).isIn(RawHttp2.HEADERS, RawHttp2.RST_STREAM);
+            assertThat(firstResponseFrameType(connection, 1)).isIn(RawHttp2.HEADERS, RawHttp2.RST_STREAM);
         }
     }
 
-    /** One message a call is within all limits, but not thousands whose rest never comes. */
+    /**
+     * Verifies that a per-namespace quota bounds the total memory used by partially received messages. The maximum
+     * message size does not bound that total, because a client can start many messages that are each below the maximum.
+     */
     @Test
-    void requestsThatNeverEnd_areBounded_inAllOfANamespace(@TempDir Path another) throws Exception {
-        try (InProcessGateway small = InProcessGateway.start(another, "--quota-unread", "64KiB")) {
-            Member member = small.certs().namespace("alpha").node(1);
-            try (RawHttp2 unary = new RawHttp2(small, member).begin();
-                    RawHttp2 stream = new RawHttp2(small, member).begin();
-                    RawHttp2 oneTooMany = new RawHttp2(small, member).begin()) {
-                halfSend(unary, "rollcall.v1.GatewayService/Heartbeat", member);
+    void incompleteRequests_areLimitedPerNamespace(@TempDir Path testDir) throws Exception {
+        try (InProcessGateway small = InProcessGateway.start(testDir, "--quota-buffered-bytes", "64KiB")) {
+            DevCredentials credentials = small.certs().namespace("alpha").node(1);
+            try (RawHttp2 unary = new RawHttp2(small, credentials).begin();
+                    RawHttp2 stream = new RawHttp2(small, credentials).begin();
+                    RawHttp2 oneTooMany = new RawHttp2(small, credentials).begin()) {
+                sendPartialRequest(unary, "rollcall.v1.GatewayService/Heartbeat", credentials);
                 unary.awaitPong();
-                halfSend(stream, "rollcall.v1.GatewayService/KeepAlive", member);
+                sendPartialRequest(stream, "rollcall.v1.GatewayService/KeepAlive", credentials);
                 stream.awaitPong();
-                halfSend(oneTooMany, "rollcall.v1.GatewayService/Heartbeat", member);
-                assertThat(oneTooMany.endOf(1)).isEqualTo("RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL");
+                sendPartialRequest(oneTooMany, "rollcall.v1.GatewayService/Heartbeat", credentials);
+                assertThat(oneTooMany.awaitOutcome(1)).isEqualTo("RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL");
             }
-            // What was held by connections that have closed is free again.
+            // Closing the connections must release their share of quota-buffered-bytes, so that the gateway can buffer
+            // and parse a new request.
             await().untilAsserted(() -> {
-                try (RawHttp2 later = new RawHttp2(small, member).begin()) {
-                    halfSend(later, "rollcall.v1.GatewayService/Heartbeat", member);
+                try (RawHttp2 later = new RawHttp2(small, credentials).begin()) {
+                    sendPartialRequest(later, "rollcall.v1.GatewayService/Heartbeat", credentials);
                     later.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, new byte[10_000])
                             .flush();
-                    assertThat(later.endOf(1)).isEqualTo("INVALID_ARGUMENT BAD_MESSAGE");
+                    assertThat(later.awaitOutcome(1)).isEqualTo("INVALID_ARGUMENT BAD_MESSAGE");
                 }
             });
         }
     }
 
-    /** 30,000 of 40,000 bytes. */
-    private static void halfSend(RawHttp2 connection, String method, Member member) throws IOException {
-        byte[] begin = ByteBuffer.allocate(15_005).put((byte) 0).putInt(40_000).array();
+    /** Starts a call and sends only the first 30,000 bytes of a 40,000-byte message. */
+    private static void sendPartialRequest(RawHttp2 connection, String method, DevCredentials credentials)
+            throws IOException {
+        byte[] firstChunk =
+                ByteBuffer.allocate(15_005).put((byte) 0).putInt(40_000).array();
         connection
                 .frame(
                         RawHttp2.HEADERS,
                         RawHttp2.END_HEADERS,
                         1,
-                        RawHttp2.call(method, Map.of("authorization", "Bearer " + member.token())))
-                .frame(RawHttp2.DATA, 0, 1, begin)
+                        RawHttp2.call(method, Map.of("authorization", "Bearer " + credentials.token())))
+                .frame(RawHttp2.DATA, 0, 1, firstChunk)
                 .frame(RawHttp2.DATA, 0, 1, new byte[15_000])
                 .flush();
     }
 
     @Test
-    void whatIsNotHttp2_endsTheConnection() throws Exception {
+    void aMissingHttp2Preface_closesTheConnection() throws Exception {
         try (RawHttp2 connection =
                 new RawHttp2(gateway, gateway.certs().namespace("alpha").node(1))) {
             connection.frame(77, 255, -1, new byte[9_000]).flush();
-            connection.awaitEnd();
+            connection.awaitDisconnect();
         }
     }
 
     /**
-     * Some stop on their way to the first settings; ten seconds are given, unless it is told otherwise. One stops in
-     * the middle of a header block, which keeps all else on its connection waiting: a ping finds out.
+     * Verifies that the gateway disconnects clients that stop sending. A client that stalls before its first SETTINGS
+     * frame hits the handshake timeout, which is 10 s by default. A client that stalls in the middle of a header block
+     * cannot answer keepalive pings, because HTTP/2 allows no other frame inside a header block. The gateway
+     * disconnects that client when a ping times out.
      */
     @Test
-    @Tag("long") // It waits for timers of gRPC, which take 10 s.
-    void clientsThatFallSilent_areGivenUp(@TempDir Path another) throws Exception {
-        Member member = gateway.certs().namespace("alpha").node(1);
-        byte[] helloCutShort = {22, 3, 1, 2, 0, 1};
-        // gRPC pings every ten seconds at most. It starts first: the others may be given up while it does.
+    @Tag("long") // Waits 10 s for the handshake timeout and the keepalive ping.
+    void stalledClients_areDisconnected(@TempDir Path testDir) throws Exception {
+        DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
+        byte[] partialClientHello = {22, 3, 1, 2, 0, 1};
+        // The second gateway sends keepalive pings every 10 s, which is gRPC's minimum interval. Start that gateway
+        // before opening the connections, so that they cannot time out while the gateway is starting.
         try (InProcessGateway pinging =
-                        InProcessGateway.start(another, "--ping-interval", "10s", "--ping-timeout", "1s");
-                Socket silent = new Socket("localhost", gateway.port());
+                        InProcessGateway.start(testDir, "--keepalive-interval", "10s", "--keepalive-timeout", "1s");
+                Socket idle = new Socket("localhost", gateway.port());
                 Socket slow = new Socket("localhost", gateway.port());
-                RawHttp2 silentWithin = new RawHttp2(gateway, member);
-                RawHttp2 halfPreface = new RawHttp2(gateway, member);
-                RawHttp2 noSettings = new RawHttp2(gateway, member);
+                RawHttp2 idleAfterTls = new RawHttp2(gateway, credentials);
+                RawHttp2 halfPreface = new RawHttp2(gateway, credentials);
+                RawHttp2 noSettings = new RawHttp2(gateway, credentials);
                 RawHttp2 halfHeaders =
                         new RawHttp2(pinging, pinging.certs().namespace("alpha").node(1)).begin()) {
-            slow.getOutputStream().write(helloCutShort);
+            slow.getOutputStream().write(partialClientHello);
             halfPreface.raw(Arrays.copyOf(RawHttp2.PREFACE, 10)).flush();
             noSettings.raw(RawHttp2.PREFACE).flush();
             halfHeaders
                     .frame(RawHttp2.HEADERS, 0, 1, RawHttp2.call(STATS, Map.of()))
                     .flush();
-            for (Socket socket : List.of(silent, slow)) {
+            for (Socket socket : List.of(idle, slow)) {
                 socket.setSoTimeout((int) JvmSetup.TIMEOUT.toMillis());
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
-            silentWithin.awaitEnd();
-            halfPreface.awaitEnd();
-            noSettings.awaitEnd();
-            halfHeaders.awaitEnd();
+            idleAfterTls.awaitDisconnect();
+            halfPreface.awaitDisconnect();
+            noSettings.awaitDisconnect();
+            halfHeaders.awaitDisconnect();
         }
     }
 
-    /** The type of the first frame about the stream, or about the whole connection's end. */
-    private static int firstAnswerOf(RawHttp2 connection, int stream) throws IOException {
+    /** Reads until a GOAWAY frame or any frame for the given stream arrives, and returns that frame's type. */
+    private static int firstResponseFrameType(RawHttp2 connection, int stream) throws IOException {
         while (true) {
             RawHttp2.Frame frame = connection.read();
             if (frame.stream() == stream || frame.type() == RawHttp2.GO_AWAY) {

@@ -25,43 +25,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/identity.md says how to bring one's own CA and issuer: those very commands make what the gateway takes. */
+/**
+ * Tests the instructions in docs/guides/identity.md for setting up a custom CA and token issuer. Runs the guide's
+ * commands, and verifies that the gateway accepts the resulting credentials.
+ */
 @Timeout(300)
 class IdentityDocumentIT {
-    private static final Path DOCUMENT = Checkout.path("gateway-server/docs/identity.md");
+    private static final Path DOCUMENT = Checkout.path("docs/guides/identity.md");
 
     @TempDir
     private Path dir;
 
-    /** Planted bugs, in the document: a thumbprint of the PEM file, another kid, no digitalSignature, no -revoke. */
     @Test
-    void i2_theCommands_makeANodeThatRegisters_untilItIsRevoked() throws Exception {
-        var unused = Tool.OPENSSL.path(); // The commands need it.
-        Path own = Files.createDirectory(dir.resolve("own"));
-        run("sh", own);
+    void i2_theDocumentedCommands_createCredentialsThatWorkUntilRevoked() throws Exception {
+        var unused = Tool.OPENSSL.path(); // Skips the test if openssl is not installed.
+        Path workDir = Files.createDirectory(dir.resolve("own"));
+        run("sh", workDir);
 
         try (InProcessGateway gateway = GatewayBuilder.in(dir)
-                .certs(DevCerts.in(own))
-                .options("--config", own.resolve("gateway.yaml").toString())
+                .certs(DevCerts.in(workDir))
+                .options("--config", workDir.resolve("gateway.yaml").toString())
                 .start()) {
             try (GatewayClient client = GatewayClient.builder()
                             .target(gateway.target())
-                            .credentials(NodeCredentials.fromDirectory(own.resolve("alpha/node-1")))
+                            .credentials(NodeCredentials.fromDirectory(workDir.resolve("alpha/node-1")))
                             .build();
                     NodeSession session = client.register(NodeDescription.of("10.0.0.7", 5000))) {
                 assertThat(session.nodeId()).isEqualTo(1);
                 assertThat(session.isBootstrap()).isTrue();
 
-                run("sh revoke", own);
+                run("sh revoke", workDir);
                 await().until(() -> catchThrowableOfType(GatewayException.class, client::nodes) != null);
-                gateway.awaitLogged("alpha/node/1 is disconnected: ");
+                gateway.awaitLogged("Disconnecting alpha/node/1 because its certificate is no longer valid: ");
             }
         }
     }
 
-    /** Runs all blocks of the document that are marked so, as one script. */
-    private static void run(String mark, Path directory) throws IOException, InterruptedException {
-        String script = Pattern.compile("^```" + mark + "\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE)
+    /**
+     * Runs the guide's code blocks as one shell script. Includes only blocks whose opening fence is labeled
+     * {@code tag}.
+     */
+    private static void run(String tag, Path directory) throws IOException, InterruptedException {
+        String script = Pattern.compile("^```" + tag + "\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(Files.readString(DOCUMENT))
                 .results()
                 .map((MatchResult block) -> block.group(1))
@@ -70,7 +75,7 @@ class IdentityDocumentIT {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(shell.waitFor()).as(script + said).isZero();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(script + output).isZero();
     }
 }

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -16,7 +16,7 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.ServedMethods;
-import io.rollcall.systemtests.harness.ServedMethods.Served;
+import io.rollcall.systemtests.harness.ServedMethods.ServedMethod;
 import io.rollcall.systemtests.harness.TargetsClient;
 import io.rollcall.systemtests.harness.TlsClient;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -46,18 +46,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * I1: whatever is served, by whichever method, nobody reaches another tenant's data with it, and nobody reaches
- * anything without the right credentials. The methods are the running gateway's own, so a new one is tested as soon as
- * it is served.
- *
- * <p>Planted bugs: a list always of the same namespace; a stream that asks for no token; a CA that vouches for whomever
- * it signs.
+ * Tests tenant isolation (I1): no gRPC method gives access to another tenant's data, and no method can be called
+ * without valid credentials. The list of methods comes from the running gateway, so new methods are covered
+ * automatically.
  */
 abstract class IsolationChecks {
-    /** What only alpha's members may ever read. */
+    /**
+     * Distinctive values that the nodes in namespace "alpha" include in their registrations. Clients of other
+     * namespaces must never receive these values.
+     */
     private static final List<String> SECRETS = List.of("10.66.66.66", "alpha-capability", "alpha-metadata");
 
-    /** They need a certificate alone (contract: health). */
+    /** The health check methods, which require a certificate but no token. */
     private static final Set<String> WITHOUT_TOKEN = Set.of(
             "rollcall.v1.GatewayService/HealthCheck",
             "GatewayService/HealthCheck",
@@ -72,45 +72,53 @@ abstract class IsolationChecks {
     private static RunningGateway gateway;
     private static DevNamespace alpha;
     private static DevNamespace beta;
-    private static List<Served> methods;
+    private static List<ServedMethod> methods;
 
-    /** With which each gateway is started: nobody beats, and a node that is suspected would be a change. */
-    static String[] options(String... more) {
-        String[] own = {"--node-timeout", "1d", "--suspect-after", "1d", "--sd-port", "0"};
-        return Stream.of(own, GatewayBuilder.NO_RATE_LIMITS, more)
+    /**
+     * Returns the command-line options for the gateways under test. The test nodes send no heartbeats, so the timeouts
+     * are long. With short timeouts, the gateway would mark a node as suspected and increment the namespace's revision,
+     * which the tests expect to stay the same.
+     */
+    static String[] options(String... extraOptions) {
+        String[] defaults = {"--node-timeout", "1d", "--suspect-after", "1d", "--sd-port", "0"};
+        return Stream.of(defaults, GatewayBuilder.NO_RATE_LIMITS, extraOptions)
                 .flatMap(Stream::of)
                 .toArray(String[]::new);
     }
 
-    /** Fills the gateway that the tests call. */
-    static void fill(RunningGateway called) throws Exception {
-        gateway = called;
+    /**
+     * Sets the gateway under test, registers two nodes and a leader in namespace alpha, and discovers the gateway's
+     * gRPC methods.
+     */
+    static void populate(RunningGateway gatewayUnderTest) throws Exception {
+        gateway = gatewayUnderTest;
         alpha = gateway.certs().namespace("alpha");
         beta = gateway.certs().namespace("beta");
         register(1);
         register(2);
         try (MemberChannel node = channel(alpha.node(2));
                 MemberChannel operator = channel(alpha.operator())) {
-            var led = GatewayServiceGrpc.newBlockingStub(node.channel())
+            var leaderReply = GatewayServiceGrpc.newBlockingStub(node.channel())
                     .updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(2)
                             .setIncarnation(2)
                             .setTerm(66)
                             .build());
-            assertThat(led.getStatus()).isEqualTo("updated");
+            assertThat(leaderReply.getStatus()).isEqualTo("updated");
             methods = new ArrayList<>(ServedMethods.of(operator.channel()));
-            // Reflection lists the whole xDS service, but the gateway does not serve its delta variant.
-            Served delta = methods.stream()
+            // gRPC reflection lists every method of the xDS service, but the gateway does not implement delta xDS.
+            // Exclude that method from the tests.
+            ServedMethod delta = methods.stream()
                     .filter(method -> method.fullName().endsWith("/DeltaAggregatedResources"))
                     .findFirst()
                     .orElseThrow();
-            assertThat(AnyCall.begin(operator.channel(), delta, delta.emptyRequest())
+            assertThat(AnyCall.start(operator.channel(), delta, delta.emptyRequest())
                             .code())
                     .isEqualTo(Status.Code.UNIMPLEMENTED);
             methods.remove(delta);
         }
         assertThat(methods)
-                .extracting(Served::fullName)
+                .extracting(ServedMethod::fullName)
                 .containsAll(WITHOUT_TOKEN)
                 .contains(XDS);
         assertThat(methods).hasSizeGreaterThan(20);
@@ -131,8 +139,8 @@ abstract class IsolationChecks {
         }
     }
 
-    private static MemberChannel channel(Member member) throws Exception {
-        return new MemberChannel(gateway, member.credential(), member.token());
+    private static MemberChannel channel(DevCredentials credentials) throws Exception {
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private static GetNodesResponse alphaNodes() throws Exception {
@@ -143,19 +151,24 @@ abstract class IsolationChecks {
     }
 
     /** Starts a call, and waits until it has received its first reply or has closed. */
-    private static AnyCall answered(MemberChannel channel, Served method, Message request) throws Exception {
-        AnyCall call = AnyCall.begin(
-                channel.channel(), method, method.fullName().equals(XDS) ? forClusters(request) : request);
+    private static AnyCall callAndAwaitReply(MemberChannel channel, ServedMethod method, Message request)
+            throws Exception {
+        AnyCall call = AnyCall.start(
+                channel.channel(), method, method.fullName().equals(XDS) ? asClusterRequest(request) : request);
         if (method.isStream()) {
-            await(method + " to answer " + request).until(() -> !call.received().isEmpty());
+            await(method + " to respond to " + request)
+                    .until(() -> !call.received().isEmpty());
         } else {
             var unused = call.code();
         }
         return call;
     }
 
-    /** The names of xDS clusters reveal the capabilities of nodes. */
-    private static Message forClusters(Message request) {
+    /**
+     * Turns an xDS request into a request for xDS Cluster resources. These resources are named after the capabilities
+     * that nodes advertise, so they could leak the capabilities of another tenant's nodes.
+     */
+    private static Message asClusterRequest(Message request) {
         return request.toBuilder()
                 .setField(
                         request.getDescriptorForType().findFieldByName("type_url"),
@@ -163,7 +176,10 @@ abstract class IsolationChecks {
                 .build();
     }
 
-    /** A count or a term contains none of the {@link #SECRETS}, so it needs its own check. */
+    /**
+     * Verifies that the node counts and the leader's term do not leak between namespaces. The other tests only search
+     * replies for the {@link #SECRETS} strings, so they cannot detect a leaked number.
+     */
     @Test
     void i1_statisticsAndTerms_countOnlyTheCallersNamespace() throws Exception {
         try (MemberChannel operator = channel(beta.operator())) {
@@ -178,17 +194,21 @@ abstract class IsolationChecks {
         }
     }
 
-    /** Of the same ids, with the right credentials of the wrong tenant. */
+    /**
+     * Calls every method with valid credentials for namespace beta, using the same node ids as the nodes in namespace
+     * alpha.
+     */
     @Test
-    void i1_membersOfAnotherNamespace_readAndChangeNothing_byAnyMethod() throws Exception {
+    void i1_callersFromAnotherNamespace_cannotReadOrChangeData_throughAnyMethod() throws Exception {
         GetNodesResponse before = alphaNodes();
-        for (Member foreigner : List.of(beta.node(1), beta.node(2), beta.operator())) {
-            try (MemberChannel channel = channel(foreigner)) {
-                for (Served method : methods) {
+        for (DevCredentials otherTenant : List.of(beta.node(1), beta.node(2), beta.operator())) {
+            try (MemberChannel channel = channel(otherTenant)) {
+                for (ServedMethod method : methods) {
                     for (Message request :
                             List.of(method.emptyRequest(), method.fullRequest(1), method.fullRequest(2))) {
-                        String heard = answered(channel, method, request).listen(Duration.ZERO);
-                        assertThat(heard).as(method.fullName()).doesNotContain(SECRETS);
+                        String received =
+                                callAndAwaitReply(channel, method, request).collectFor(Duration.ZERO);
+                        assertThat(received).as(method.fullName()).doesNotContain(SECRETS);
                     }
                 }
             }
@@ -203,16 +223,20 @@ abstract class IsolationChecks {
                         .toList());
     }
 
-    /** While the tenant's nodes come and go. */
+    /**
+     * Verifies that the open streams in namespace "beta" receive nothing about nodes that register in namespace
+     * "alpha".
+     */
     @Test
-    void i1_streamsOfAnotherNamespace_hearNothing() throws Exception {
+    void i1_streamsOfAnotherNamespace_receiveNoChanges() throws Exception {
         try (MemberChannel node = channel(beta.node(1));
                 MemberChannel operator = channel(beta.operator())) {
             List<AnyCall> streams = new ArrayList<>();
             List<AnyCall> watches = new ArrayList<>();
-            for (Served method : methods.stream().filter(Served::isStream).toList()) {
+            for (ServedMethod method :
+                    methods.stream().filter(ServedMethod::isStream).toList()) {
                 for (MemberChannel caller : List.of(node, operator)) {
-                    AnyCall stream = answered(caller, method, method.emptyRequest());
+                    AnyCall stream = callAndAwaitReply(caller, method, method.emptyRequest());
                     streams.add(stream);
                     if (method.fullName().endsWith("/WatchNodes")
                             || method.fullName().equals(XDS)) {
@@ -225,7 +249,8 @@ abstract class IsolationChecks {
             register(3);
             register(4);
 
-            // Streams deliver changes in order, so a leak of alpha's changes would arrive before this one.
+            // Register a marker node in beta and wait until the watches report it. Streams deliver changes in order, so
+            // any leaked change from alpha would have arrived before the marker.
             try (MemberChannel newcomer = channel(beta.node(5))) {
                 var unused = GatewayServiceGrpc.newBlockingStub(newcomer.channel())
                         .registerNode(RegisterNodeRequest.newBuilder()
@@ -238,82 +263,84 @@ abstract class IsolationChecks {
             await().until(() ->
                     watches.stream().allMatch(watch -> watch.received().contains("beta-marker")));
             for (AnyCall stream : streams) {
-                assertThat(stream.listen(Duration.ZERO)).doesNotContain(SECRETS);
+                assertThat(stream.collectFor(Duration.ZERO)).doesNotContain(SECRETS);
             }
         }
     }
 
-    /** A credential that is none, in one way. */
-    private record Wrong(
-            String how,
+    /** Credentials that are invalid in exactly one way, and the status code with which they must be refused. */
+    private record InvalidCredentials(
+            String label,
             @Nullable Credential certificate,
             @Nullable String token,
             Status.Code code) {}
 
-    private static List<Wrong> wrong() throws Exception {
+    private static List<InvalidCredentials> invalidCredentials() throws Exception {
         Credential certificate = alpha.node(1).credential();
         Instant now = Instant.now();
-        Credential twin = alpha.mint(alpha.nodeSpec(1)).credential();
+        Credential secondCertificate = alpha.mint(alpha.nodeSpec(1)).credential();
         Credential forged = beta.issuer().certificate(alpha.nodeSpec(1));
-        Credential ended =
+        Credential expired =
                 alpha.issuer().certificate(alpha.nodeSpec(1).validity(now.minusSeconds(7200), now.minusSeconds(3600)));
-        Credential nobody = alpha.issuer().certificate(alpha.nodeSpec(1).withoutNames());
-        Credential two =
+        Credential withoutSpiffeId =
+                alpha.issuer().certificate(alpha.nodeSpec(1).withoutNames());
+        Credential withTwoSpiffeIds =
                 alpha.issuer().certificate(alpha.nodeSpec(1).uri(beta.name().node(1)));
         return List.of(
-                token("none", null),
-                token("no token", "not.a.token"),
-                token("another namespace's", beta.node(1).token()),
-                token("another node's", alpha.node(2).token()),
-                token("an operator's", alpha.operator().token()),
-                token("expired", minted(spec -> spec.issuedAt(now.minusSeconds(7200))
+                token("missing", null),
+                token("malformed", "not.a.token"),
+                token("for another namespace", beta.node(1).token()),
+                token("for another node", alpha.node(2).token()),
+                token("for an operator", alpha.operator().token()),
+                token("expired", mintToken(spec -> spec.issuedAt(now.minusSeconds(7200))
                         .expiresAt(now.minusSeconds(3600)))),
-                token("not yet issued", minted(spec -> spec.issuedAt(now.plusSeconds(3600))
+                token("issued in the future", mintToken(spec -> spec.issuedAt(now.plusSeconds(3600))
                         .expiresAt(now.plusSeconds(7200)))),
-                token("another audience's", minted(spec -> spec.audience("another-gateway"))),
-                token("bound to another certificate", minted(spec -> spec.boundTo(twin.certificate()))),
-                token("bound to none", minted(TokenSpec::unbound)),
-                token("not signed", minted(TokenSpec::unsigned)),
+                token("for another audience", mintToken(spec -> spec.audience("another-gateway"))),
+                token("bound to another certificate", mintToken(spec -> spec.boundTo(secondCertificate.certificate()))),
+                token("not bound to a certificate", mintToken(TokenSpec::unbound)),
+                token("not signed", mintToken(TokenSpec::unsigned)),
                 token(
                         "signed by another namespace",
                         beta.tokens().token(beta.tokens().specFor(certificate.certificate()))),
-                token("without an end", minted(spec -> spec.without("exp"))),
-                token("without an id", minted(spec -> spec.without("jti"))),
-                new Wrong("no certificate", null, alpha.node(1).token(), Status.Code.UNAVAILABLE),
-                certificate("another namespace's CA", forged),
-                certificate("ended", ended),
-                certificate("no name", nobody),
-                certificate("two names", two));
+                token("without an exp claim", mintToken(spec -> spec.without("exp"))),
+                token("without a jti claim", mintToken(spec -> spec.without("jti"))),
+                new InvalidCredentials("no certificate", null, alpha.node(1).token(), Status.Code.UNAVAILABLE),
+                certificate("issued by another namespace's CA", forged),
+                certificate("expired", expired),
+                certificate("no SPIFFE ID", withoutSpiffeId),
+                certificate("two SPIFFE IDs", withTwoSpiffeIds));
     }
 
-    private static String minted(UnaryOperator<TokenSpec> change) {
+    private static String mintToken(UnaryOperator<TokenSpec> change) {
         return alpha.tokens()
                 .token(change.apply(
                         alpha.tokens().specFor(alpha.node(1).credential().certificate())));
     }
 
-    private static Wrong token(String how, @Nullable String token) {
-        return new Wrong("token: " + how, alpha.node(1).credential(), token, Status.Code.UNAUTHENTICATED);
+    private static InvalidCredentials token(String label, @Nullable String token) {
+        return new InvalidCredentials(
+                "token: " + label, alpha.node(1).credential(), token, Status.Code.UNAUTHENTICATED);
     }
 
-    private static Wrong certificate(String how, Credential certificate) {
-        String token = minted(spec -> spec.boundTo(certificate.certificate()));
-        return new Wrong("certificate: " + how, certificate, token, Status.Code.UNAVAILABLE);
+    private static InvalidCredentials certificate(String label, Credential certificate) {
+        String token = mintToken(spec -> spec.boundTo(certificate.certificate()));
+        return new InvalidCredentials("certificate: " + label, certificate, token, Status.Code.UNAVAILABLE);
     }
 
     @Test
-    void i1_withoutTheRightCredentials_noMethodIsReached() throws Exception {
+    void i1_invalidCredentials_areRefusedByEveryMethod() throws Exception {
         long before = alphaNodes().getRevision();
-        for (Wrong wrong : wrong()) {
-            try (MemberChannel channel = new MemberChannel(gateway, wrong.certificate(), wrong.token())) {
-                for (Served method : methods) {
-                    boolean isTokenAsked = !WITHOUT_TOKEN.contains(method.fullName());
-                    if (isTokenAsked || wrong.code() == Status.Code.UNAVAILABLE) {
-                        AnyCall call = AnyCall.begin(channel.channel(), method, method.fullRequest(1));
+        for (InvalidCredentials invalid : invalidCredentials()) {
+            try (MemberChannel channel = new MemberChannel(gateway, invalid.certificate(), invalid.token())) {
+                for (ServedMethod method : methods) {
+                    boolean requiresToken = !WITHOUT_TOKEN.contains(method.fullName());
+                    if (requiresToken || invalid.code() == Status.Code.UNAVAILABLE) {
+                        AnyCall call = AnyCall.start(channel.channel(), method, method.fullRequest(1));
                         assertThat(call.code())
-                                .as("%s, %s", method, wrong.how())
-                                .isEqualTo(wrong.code());
-                        assertThat(call.listen(Duration.ZERO)).doesNotContain(SECRETS);
+                                .as("%s, %s", method, invalid.label())
+                                .isEqualTo(invalid.code());
+                        assertThat(call.collectFor(Duration.ZERO)).doesNotContain(SECRETS);
                     }
                 }
             }
@@ -321,51 +348,60 @@ abstract class IsolationChecks {
         assertThat(alphaNodes().getRevision()).isEqualTo(before);
     }
 
-    /** Planted bug: one kept list for all namespaces. */
+    /**
+     * Requests the Prometheus targets for namespace "alpha" first. If the gateway cached that list and returned it to a
+     * client of another namespace, this test would fail.
+     */
     @Test
-    void i1_targets_areTheCallersOwn_andNobodyElseGetsAny() throws Exception {
+    void i1_httpSd_listsOnlyTheCallersTargets_andRefusesInvalidCredentials() throws Exception {
         List<String> secrets = List.of(SECRETS.get(0), "alpha_capability", SECRETS.get(2));
         assertThat(new TargetsClient(gateway, alpha.node(1)).get("").body()).contains(secrets);
-        for (Member foreigner : List.of(beta.node(1), beta.operator())) {
-            TargetsClient client = new TargetsClient(gateway, foreigner);
+        for (DevCredentials otherTenant : List.of(beta.node(1), beta.operator())) {
+            TargetsClient client = new TargetsClient(gateway, otherTenant);
             for (String query :
                     List.of("", "?capability=" + SECRETS.get(1), "?port=6666", "?port=key", "?namespace=alpha")) {
-                HttpResponse<String> answer = client.get(query);
-                assertThat(answer.body()).as(query).doesNotContain(secrets);
-                assertThat(answer.statusCode()).isEqualTo(query.contains("namespace") ? 400 : 200);
+                HttpResponse<String> response = client.get(query);
+                assertThat(response.body()).as(query).doesNotContain(secrets);
+                assertThat(response.statusCode()).isEqualTo(query.contains("namespace") ? 400 : 200);
             }
         }
-        for (Wrong wrong : wrong()) {
-            TargetsClient client = new TargetsClient(gateway, wrong.certificate(), wrong.token());
-            if (wrong.code() == Status.Code.UNAVAILABLE) {
-                assertThatThrownBy(() -> client.get("")).as(wrong.how()).isInstanceOf(IOException.class);
+        for (InvalidCredentials invalid : invalidCredentials()) {
+            TargetsClient client = new TargetsClient(gateway, invalid.certificate(), invalid.token());
+            if (invalid.code() == Status.Code.UNAVAILABLE) {
+                assertThatThrownBy(() -> client.get("")).as(invalid.label()).isInstanceOf(IOException.class);
             } else {
-                assertThat(client.get("").statusCode()).as(wrong.how()).isEqualTo(401);
+                assertThat(client.get("").statusCode()).as(invalid.label()).isEqualTo(401);
             }
         }
     }
 
-    /** It would bring no certificate. Planted bug: the session stayed in the JDK's cache. */
+    /**
+     * Verifies that TLS session resumption is disabled, because a client that resumes a session does not present its
+     * certificate again.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
-    void noSession_isResumed_whereTargetsAre(String protocol) throws Exception {
-        TlsClient client = new TlsClient(URI.create(gateway.discovery()).getPort(), protocol);
+    void theHttpSdPort_doesNotResumeTlsSessions(String protocol) throws Exception {
+        TlsClient client = new TlsClient(URI.create(gateway.httpSdUrl()).getPort(), protocol);
         Path session = dir.resolve("session" + protocol);
         assertThat(client.connect(alpha.nodeDirectory(1), session)).contains("New, TLSv1");
         assertThat(client.resume(session)).doesNotContain("Reused,").contains("alert");
     }
 
-    /** The bare name serves what older nodes know, and nothing newer. */
+    /**
+     * Verifies that the unqualified gRPC service name {@code GatewayService}, which legacy clients use, exposes only
+     * the methods of the legacy protocol.
+     */
     @Test
     void underTheBareName_noNewerMethodIsServed() throws Exception {
         try (MemberChannel operator = channel(alpha.operator())) {
-            for (Served method : methods) {
+            for (ServedMethod method : methods) {
                 String bare = "GatewayService/" + method.descriptor().getName();
                 boolean isServed =
                         methods.stream().anyMatch(served -> served.fullName().equals(bare));
                 if (method.fullName().startsWith("rollcall.") && !isServed) {
-                    Served asBare = new Served(bare, method.descriptor());
-                    assertThat(AnyCall.begin(operator.channel(), asBare, method.emptyRequest())
+                    ServedMethod asBare = new ServedMethod(bare, method.descriptor());
+                    assertThat(AnyCall.start(operator.channel(), asBare, method.emptyRequest())
                                     .code())
                             .as(bare)
                             .isEqualTo(Status.Code.UNIMPLEMENTED);

@@ -4,18 +4,18 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The checks at a gateway that decides itself. */
+/** Runs the isolation checks against a single gateway, which owns all namespaces. */
 class IsolationIT extends IsolationChecks {
-    private static InProcessGateway only;
+    private static InProcessGateway standalone;
 
     @BeforeAll
     static void start() throws Exception {
-        only = InProcessGateway.start(dir, options());
-        fill(only);
+        standalone = InProcessGateway.start(dir, options());
+        populate(standalone);
     }
 
     @AfterAll
     static void stop() {
-        only.close();
+        standalone.close();
     }
 }

@@ -11,14 +11,14 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.server.testing.HostileTokens;
-import io.rollcall.server.testing.Issuers;
-import io.rollcall.server.testing.TestGate;
+import io.rollcall.server.testing.IssuerProfile;
+import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.systemtests.harness.AuditLines;
-import io.rollcall.systemtests.harness.Calling;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.StatsCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetStatsRequest;
 import java.nio.file.Files;
@@ -38,14 +38,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Key sets and tokens as issuers make them, each in a namespace of its own, against a whole gateway: every node gets in,
- * and whoever runs the gateway hears which keys are passed over, and why.
- *
- * <p>The bugs that it is about were planted under {@code KeySetReaderTest} and {@code GateTokensTest}.
+ * Tests a running gateway with key sets and tokens in the formats that real token issuers use, such as Keycloak and
+ * Entra. Each issuer has its own namespace. The gateway must accept every valid token, and must report which keys it
+ * ignores and why.
  */
 @Timeout(120)
 class IssuersIT {
-    private static final List<Issuers> ISSUERS = Issuers.all();
+    private static final List<IssuerProfile> ISSUERS = IssuerProfile.all();
 
     @TempDir
     private static Path dir;
@@ -56,21 +55,22 @@ class IssuersIT {
     @BeforeAll
     static void start() throws Exception {
         certs = DevCerts.in(dir.resolve("certs"));
-        certs.issue(Stream.concat(Stream.of("loose", "open"), ISSUERS.stream().map(Issuers::namespace))
+        certs.issue(Stream.concat(Stream.of("loose", "open"), ISSUERS.stream().map(IssuerProfile::namespace))
                 .map(name -> NodeRange.of(name, 1, 3))
                 .toList());
-        String yaml = Issuers.withoutBinding(Files.readString(certs.configuration()), certs.namespace("loose"), true);
-        yaml = Issuers.withoutBinding(yaml, certs.namespace("open"), false);
-        for (Issuers issuer : ISSUERS) {
+        String yaml =
+                IssuerProfile.withoutBinding(Files.readString(certs.configuration()), certs.namespace("loose"), true);
+        yaml = IssuerProfile.withoutBinding(yaml, certs.namespace("open"), false);
+        for (IssuerProfile issuer : ISSUERS) {
             yaml = issuer.configure(yaml, certs.namespace(issuer.namespace()));
             Files.writeString(
                     certs.dir().resolve(issuer.namespace()).resolve("published.json"),
                     issuer.published().json());
         }
-        Path own = Files.writeString(certs.dir().resolve("own.yaml"), yaml);
+        Path configFile = Files.writeString(certs.dir().resolve("issuers.yaml"), yaml);
         gateway = GatewayBuilder.in(dir)
                 .certs(certs)
-                .options("--config", own.toString())
+                .options("--config", configFile.toString())
                 .start();
     }
 
@@ -79,18 +79,18 @@ class IssuersIT {
         gateway.close();
     }
 
-    static List<Issuers> issuers() {
+    static List<IssuerProfile> issuers() {
         return ISSUERS;
     }
 
     @ParameterizedTest
     @MethodSource("issuers")
-    void everyTokenOfAnIssuer_byEachOfItsKeys_isLetIn(Issuers issuer) throws Exception {
-        DevNamespace home = certs.namespace(issuer.namespace());
-        Credential credential = home.node(1).credential();
-        for (String token : issuer.tokens(home, 1).toList()) {
+    void tokensSignedWithEachKeyOfAnIssuer_areAccepted(IssuerProfile issuer) throws Exception {
+        DevNamespace devNamespace = certs.namespace(issuer.namespace());
+        Credential credential = devNamespace.node(1).credential();
+        for (String token : issuer.tokens(devNamespace, 1).toList()) {
             try (MemberChannel channel = new MemberChannel(gateway, credential, token)) {
-                assertThat(Calling.refusal(channel.channel())).isEmpty();
+                assertThat(StatsCalls.refusal(channel.channel())).isEmpty();
             }
         }
     }
@@ -99,83 +99,89 @@ class IssuersIT {
         DevNamespace loose = certs.namespace("loose");
         DevNamespace open = certs.namespace("open");
         return Stream.concat(
-                HostileTokens.whereNoBindingIsRequired(loose, open, true, Instant.now()).stream()
-                        .map(bad -> Arguments.of("loose", bad)),
-                HostileTokens.whereNoBindingIsRequired(open, loose, false, Instant.now()).stream()
-                        .map(bad -> Arguments.of("open", bad)));
+                HostileTokens.forOptionalBinding(loose, open, true, Instant.now()).stream()
+                        .map(testCase -> Arguments.of("loose", testCase)),
+                HostileTokens.forOptionalBinding(open, loose, false, Instant.now()).stream()
+                        .map(testCase -> Arguments.of("open", testCase)));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("hostileTokens")
-    @Tag("long") // TokenVerifierTest checks the same table in the default run.
-    void whereNoBindingIsRequired_aHostileToken_isRefusedAllTheSame(String namespace, HostileTokens.Case bad)
+    @Tag("long") // TokenVerifierTest covers the same cases in the default run.
+    void aHostileToken_isRefused_evenIfBindingIsNotRequired(String namespace, HostileTokens.Case testCase)
             throws Exception {
         Credential credential = certs.namespace(namespace).node(3).credential();
         try (MemberChannel channel = new MemberChannel(gateway, credential, null)) {
             StatusRuntimeException refused = catchThrowableOfType(
                     StatusRuntimeException.class, () -> GatewayServiceGrpc.newBlockingStub(channel.channel())
-                            .withCallCredentials(TestGate.authorization(bad.authorization()))
+                            .withCallCredentials(TestNodePort.authorization(testCase.authorization()))
                             .getStats(GetStatsRequest.getDefaultInstance()));
-            assertThat(refused).as("let in").isNotNull();
-            assertThat(TestGate.reason(refused))
+            assertThat(refused).as("the call must be refused").isNotNull();
+            assertThat(TestNodePort.reason(refused))
                     .as(refused.getMessage())
-                    .isEqualTo(bad.expected().name());
-            bad.assertNothingSecretIn(refused.getMessage() + refused.getTrailers());
+                    .isEqualTo(testCase.expected().name());
+            testCase.assertNothingSecretIn(refused.getMessage() + refused.getTrailers());
         }
     }
 
     @Test
-    void whichKeysArePassedOver_isLogged_onRecord_andMeasured_andNoAlarm() throws Exception {
+    void ignoredKeys_areLoggedAuditedAndCounted_withoutAnAlarm() throws Exception {
         String scraped = ConsoleHttp.scrape(gateway);
         AuditLines audit = new AuditLines(gateway.dataDir());
-        for (Issuers issuer : ISSUERS) {
+        for (IssuerProfile issuer : ISSUERS) {
             String name = issuer.namespace();
-            int others = issuer.published().others();
+            int ignoredKeys = issuer.published().otherKeyCount();
             assertThat(scraped)
                     .contains(
                             "rollcall_token_keys{namespace=\"" + name + "\"} "
                                     + issuer.published().signing().size() + ".0",
-                            "rollcall_token_keys_passed_over{namespace=\"" + name + "\"} " + others + ".0");
-            if (others > 0) {
+                            "rollcall_token_keys_ignored{namespace=\"" + name + "\"} " + ignoredKeys + ".0");
+            if (ignoredKeys > 0) {
                 JsonNode line = audit.await(
-                        "configuration", one -> one.path("namespace").asText().equals(name));
-                assertThat(line.path("what").asText()).isEqualTo("key_set");
-                assertThat(line.path("passed_over").asInt()).isEqualTo(others);
-                assertThat(line.path("why")).hasSize(others);
+                        "configuration",
+                        event -> event.path("namespace").asText().equals(name));
+                assertThat(line.path("type").asText()).isEqualTo("key_set");
+                assertThat(line.path("ignored").asInt()).isEqualTo(ignoredKeys);
+                assertThat(line.path("reasons")).hasSize(ignoredKeys);
                 assertThat(gateway.log())
-                        .anySatisfy(printed -> assertThat(printed).contains(name + ": key set: "));
+                        .anySatisfy(logLine -> assertThat(logLine).contains("The JWKS of namespace " + name + " has "));
             }
         }
         assertThat(gateway.log())
                 .anySatisfy(line -> assertThat(line)
-                        .contains(" INFO ", "keycloak: key set: 1 used, 1 for other uses: ", "key 'k-enc': use 'enc'"))
+                        .contains(
+                                " INFO ",
+                                "namespace keycloak has 1 usable key(s) and 1 key(s) not meant for signing tokens [",
+                                "key 'k-enc': the key is not for verifying tokens: its 'use' parameter is 'enc'"))
                 .anySatisfy(line -> assertThat(line).contains(" WARN ", "crv 'P-1024'", "kty 'AKP'"));
         assertThat(scraped).doesNotContain("rollcall_alarm{");
     }
 
     @Test
-    void aRefusal_tellsWhatCame_andWhatWasExpected() throws Exception {
+    void aRefusal_namesTheActualAndTheExpectedValue() throws Exception {
         assertThat(refusal("keycloak", token -> token.header("kid", "k-enc")))
-                .isEqualTo("token: not signed by a key of the certificate's namespace: kid 'k-enc' is passed over: use"
-                        + " 'enc'");
+                .isEqualTo("token: the signature cannot be verified because the gateway ignores the key with kid"
+                        + " 'k-enc' (the key is not for verifying tokens: its 'use' parameter is 'enc')");
         assertThat(refusal("keycloak", token -> token.header("kid", "k-old")))
-                .endsWith(": kid 'k-old' is not in its key set (keys used: 1)");
+                .endsWith(" because kid 'k-old' is not in the namespace's JWKS, which has 1 usable key(s)");
         assertThat(refusal("keycloak", token -> token.header("kid", "k-sig")))
-                .endsWith(": alg 'ES256' (expected of its kid: RS256)");
-        Issuers entra = ISSUERS.get(1);
+                .endsWith(" uses alg 'ES256', but its kid refers to a key for another algorithm (expected RS256)");
+        IssuerProfile entra = ISSUERS.get(1);
         assertThat(refusal("entra", token -> entra.published()
                         .signing()
                         .get(0)
                         .sign(token)
                         .claim("iss", "https://sts.windows.net/x/")))
-                .isEqualTo("token: iss 'https://sts.windows.net/x/' (expected: "
+                .isEqualTo("token: claim iss is 'https://sts.windows.net/x/' (expected: "
                         + certs.namespace("entra").name().issuer() + ")");
     }
 
-    private static String refusal(String namespace, UnaryOperator<TokenSpec> form) throws Exception {
-        DevNamespace home = certs.namespace(namespace);
-        Credential credential = home.node(1).credential();
-        String token = home.tokens().token(form.apply(home.tokens().specFor(credential.certificate())));
+    private static String refusal(String namespace, UnaryOperator<TokenSpec> customizer) throws Exception {
+        DevNamespace devNamespace = certs.namespace(namespace);
+        Credential credential = devNamespace.node(1).credential();
+        String token = devNamespace
+                .tokens()
+                .token(customizer.apply(devNamespace.tokens().specFor(credential.certificate())));
         try (MemberChannel channel = new MemberChannel(gateway, credential, token)) {
             StatusRuntimeException refused = catchThrowableOfType(
                     StatusRuntimeException.class, () -> GatewayServiceGrpc.newBlockingStub(channel.channel())

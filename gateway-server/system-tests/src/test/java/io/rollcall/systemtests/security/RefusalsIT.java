@@ -11,8 +11,8 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -41,7 +41,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Who is turned away from the gateway, with which code and reason, and that nothing changes anywhere. */
+/**
+ * Tests that the gateway refuses each invalid call with the expected status code and reason, and that a refused call
+ * changes nothing.
+ */
 @Tag("quick")
 class RefusalsIT {
     @RegisterExtension
@@ -67,32 +70,32 @@ class RefusalsIT {
     }
 
     @AfterEach
-    void nothingChangedAnywhere() {
+    void assertNothingChanged() {
         bystanders.assertUndisturbed();
     }
 
     @Test
-    void aTokenOfAnotherNamespace() throws Exception {
-        assertUnauthenticated(alpha.node(1).credential(), beta.node(1).token(), "TOKEN_FOREIGN");
+    void aTokenForAnotherNamespace_isRefused() throws Exception {
+        assertUnauthenticated(alpha.node(1).credential(), beta.node(1).token(), "TOKEN_INVALID");
     }
 
     @Test
-    void aTokenOfAnotherNodeOfTheSameNamespace() throws Exception {
-        assertUnauthenticated(alpha.node(1).credential(), alpha.node(2).token(), "TOKEN_FOREIGN");
+    void aTokenForAnotherNodeInTheSameNamespace_isRefused() throws Exception {
+        assertUnauthenticated(alpha.node(1).credential(), alpha.node(2).token(), "TOKEN_INVALID");
     }
 
     @Test
-    void noToken() throws Exception {
+    void aMissingToken_isRefused() throws Exception {
         assertUnauthenticated(alpha.node(1).credential(), null, "TOKEN_MISSING");
     }
 
     @Test
-    void aTokenThatIsNone() throws Exception {
+    void aMalformedToken_isRefused() throws Exception {
         assertUnauthenticated(alpha.node(1).credential(), "not.a.token", "TOKEN_MALFORMED");
     }
 
     @Test
-    void anExpiredToken() throws Exception {
+    void anExpiredToken_isRefused() throws Exception {
         Instant now = Instant.now();
         assertUnauthenticated(
                 token(spec -> spec.issuedAt(now.minusSeconds(7200)).expiresAt(now.minusSeconds(3600))),
@@ -100,18 +103,18 @@ class RefusalsIT {
     }
 
     @Test
-    void aTokenBoundToAnotherCertificate() throws Exception {
-        Credential twin = alpha.mint(alpha.nodeSpec(1)).credential();
-        assertUnauthenticated(token(spec -> spec.boundTo(twin.certificate())), "TOKEN_UNBOUND");
+    void aTokenBoundToAnotherCertificate_isRefused() throws Exception {
+        Credential secondCertificate = alpha.mint(alpha.nodeSpec(1)).credential();
+        assertUnauthenticated(token(spec -> spec.boundTo(secondCertificate.certificate())), "TOKEN_UNBOUND");
     }
 
     @Test
-    void aTokenBoundToNoCertificate() throws Exception {
+    void anUnboundToken_isRefused() throws Exception {
         assertUnauthenticated(token(TokenSpec::unbound), "TOKEN_UNBOUND");
     }
 
     @Test
-    void anUnsignedToken() throws Exception {
+    void anUnsignedToken_isRefused() throws Exception {
         String unsigned = token(TokenSpec::unsigned);
         try (MemberChannel member = new MemberChannel(gateway, alpha.node(1).credential(), unsigned)) {
             assertThat(refusalOf(member.channel()).getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
@@ -119,7 +122,7 @@ class RefusalsIT {
     }
 
     @Test
-    void aCertificateByAnotherNamespacesCa_failsTheHandshake() throws Exception {
+    void aCertificateFromAnotherNamespacesCa_failsTheHandshake() throws Exception {
         Credential forged = beta.issuer().certificate(alpha.nodeSpec(1));
         String bound = alpha.tokens().token(alpha.tokens().specFor(forged.certificate()));
         assertHandshakeFails(forged, bound);
@@ -131,7 +134,7 @@ class RefusalsIT {
     }
 
     @Test
-    void aNode_actingForAnother() throws Exception {
+    void aNodeActingForAnotherNode_isDenied() throws Exception {
         try (MemberChannel member = channel(alpha.node(1))) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(member.channel());
             assertDenied(() -> stub.registerNode(registration(2)));
@@ -143,7 +146,7 @@ class RefusalsIT {
     }
 
     @Test
-    void anOperator_actingAsANode() throws Exception {
+    void anOperatorActingAsANode_isDenied() throws Exception {
         try (MemberChannel operator = channel(alpha.operator())) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(operator.channel());
             assertDenied(() -> stub.registerNode(registration(1)));
@@ -153,71 +156,71 @@ class RefusalsIT {
     }
 
     @Test
-    void aNode_resettingTheBootstrap() throws Exception {
+    void aNodeResettingTheBootstrap_isDenied() throws Exception {
         try (MemberChannel member = channel(alpha.node(1))) {
             assertDenied(() -> GatewayServiceGrpc.newBlockingStub(member.channel())
                     .resetBootstrap(ResetBootstrapRequest.newBuilder()
                             .setForce(true)
-                            .setReason("because")
+                            .setReason("a test")
                             .build()));
         }
     }
 
     @Test
-    void aStreamOfHeartbeats_forAnotherNode_orByAnOperator() throws Exception {
+    void aHeartbeatStreamForAnotherNodeOrFromAnOperator_isDenied() throws Exception {
         try (MemberChannel member = channel(alpha.node(1));
                 MemberChannel operator = channel(alpha.operator())) {
-            assertDenied(() -> beatOnStream(member.channel(), 2));
-            assertDenied(() -> beatOnStream(operator.channel(), 1));
+            assertDenied(() -> sendHeartbeatOnStream(member.channel(), 2));
+            assertDenied(() -> sendHeartbeatOnStream(operator.channel(), 1));
         }
     }
 
-    /** Sends one heartbeat on a stream, and throws what ended the stream. */
-    private static void beatOnStream(Channel channel, int node) {
-        CompletableFuture<HeartbeatResponse> answer = new CompletableFuture<>();
+    /** Sends one heartbeat on a KeepAlive stream, and throws the error with which the stream closes. */
+    private static void sendHeartbeatOnStream(Channel channel, int node) {
+        CompletableFuture<HeartbeatResponse> reply = new CompletableFuture<>();
         GatewayServiceGrpc.newStub(channel)
                 .keepAlive(new StreamObserver<>() {
                     @Override
                     public void onNext(HeartbeatResponse response) {
-                        answer.complete(response);
+                        reply.complete(response);
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        answer.completeExceptionally(failure);
+                        reply.completeExceptionally(failure);
                     }
 
                     @Override
                     public void onCompleted() {
-                        answer.cancel(false);
+                        reply.cancel(false);
                     }
                 })
                 .onNext(HeartbeatRequest.newBuilder().setNodeId(node).build());
         try {
-            answer.orTimeout(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            reply.orTimeout(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof StatusRuntimeException refusal ? refusal : e;
         }
     }
 
     @Test
-    void aBadField_isNamed_withWhatWasExpected() throws Exception {
+    void anInvalidField_isReportedWithTheExpectedValue() throws Exception {
         try (MemberChannel member = channel(alpha.node(1))) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(member.channel());
-            assertBadField(() -> stub.registerNode(registration(0)), "node_id: 0 (expected: 1..2147483647)");
+            assertBadField(() -> stub.registerNode(registration(0)), "node_id: 0 (expected: 1 to 2147483647)");
             assertBadField(
                     () -> stub.registerNode(
                             registration(1).toBuilder().setPort(70000).build()),
-                    "port: 70000 (expected: 1..65535)");
+                    "port: 70000 (expected: 1 to 65535)");
             assertBadField(
                     () -> stub.registerNode(
                             registration(1).toBuilder().setIpAddress("<script>").build()),
-                    "ip_address: (expected: an IP address or a host name)");
+                    "ip_address: invalid address (expected: an IP address or a host name)");
             assertBadField(
                     () -> stub.registerNode(registration(1).toBuilder()
                             .putMetadata("name", "a\u202Eb")
                             .build()),
-                    "metadata values: a character that cannot be seen (expected: no control or formatting characters)");
+                    "metadata values: contains a non-printable character (expected: no control or formatting characters)");
             assertBadField(
                     () -> stub.updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(1)
@@ -269,7 +272,7 @@ class RefusalsIT {
 
     private static StatusRuntimeException refusalOf(Runnable call) {
         StatusRuntimeException refusal = catchThrowableOfType(StatusRuntimeException.class, call::run);
-        assertThat(refusal).as("refused").isNotNull();
+        assertThat(refusal).as("the call must be refused").isNotNull();
         return refusal;
     }
 
@@ -296,8 +299,8 @@ class RefusalsIT {
         }
     }
 
-    private static MemberChannel channel(Member member) throws Exception {
-        return new MemberChannel(gateway, member.credential(), member.token());
+    private static MemberChannel channel(DevCredentials credentials) throws Exception {
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
     }
 
     private static RegisterNodeRequest registration(int id) {

@@ -11,16 +11,16 @@ import io.grpc.protobuf.StatusProto;
 import io.rollcall.devcerts.CertificateIssuer;
 import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.devcerts.Member;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.harness.AuditLines;
-import io.rollcall.systemtests.harness.Calling;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
-import io.rollcall.systemtests.harness.Tenancy;
+import io.rollcall.systemtests.harness.StatsCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.systemtests.harness.TlsClient;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
@@ -47,32 +47,28 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Files change under one and the same gateway: what is good is taken, what is bad is not and raises an alarm (I3); and
- * whatever changes, the members of both tenants who keep their streams open from the first test to the last do not
- * notice.
- *
- * <p>Planted bugs: a certificate whose key is not asked after; a certificate that browsers are not shown; a bundle
- * taken without its damaged token keys; refused material that is not on record; quotas, or the log level, of a changed
- * configuration that nobody is told of.
+ * Tests reloading the configuration, certificates and trust files of a running gateway. The gateway must apply valid
+ * changes. It must reject invalid changes and raise an alarm (I3). All tests share one gateway. Nodes in two namespaces
+ * keep their streams open during all the tests, and must never be affected.
  */
 @Timeout(120)
 class ReloadIT {
     @TempDir
     private static Path dir;
 
-    private static Tenancy files;
+    private static TenantFiles files;
     private static InProcessGateway gateway;
     private static ConsoleHttp console;
     private static AuditLines audit;
     private static BigInteger firstSerial;
     private static final List<LongLivedClient> clients = new ArrayList<>();
 
-    private int printedBefore;
-    private int recordedBefore;
+    private int logLinesBefore;
+    private int auditLinesBefore;
 
     @BeforeAll
     static void start() throws Exception {
-        files = new Tenancy(dir);
+        files = new TenantFiles(dir);
         firstSerial = files.certs.server().certificate().getSerialNumber();
         gateway = files.gateway(dir).options("--node-timeout", "1h").start();
         console = new ConsoleHttp(gateway);
@@ -92,78 +88,86 @@ class ReloadIT {
     }
 
     @BeforeEach
-    void onlyWhatComesNow_counts() {
-        printedBefore = gateway.log().size();
-        recordedBefore = audit.all().size();
+    void rememberLogPositions() {
+        logLinesBefore = gateway.log().size();
+        auditLinesBefore = audit.all().size();
     }
 
     @AfterEach
-    void nobodyWasDisturbed_andEverythingIsAsBefore() throws Exception {
-        files.putBack();
-        hangUp();
-        // A line of the look before may have come after the hang-up; what that look found is over a moment later.
+    void restoreFilesAndAssertClientsUnaffected() throws Exception {
+        files.restore();
+        sighupAndAwaitReload();
+        // sighupAndAwaitReload() can return too early, because it may see audit events from a periodic reload that
+        // began before the SIGHUP. Wait until the alarms have actually cleared.
         await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
         assertUndisturbed();
     }
 
     private static void assertUndisturbed() throws InterruptedException {
         for (LongLivedClient client : clients) {
-            client.assertUndisturbed();
+            client.assertStillConnected();
         }
     }
 
-    /** SIGHUP; returns when everything was read: each of them leaves a line, changed or not. */
-    private static void hangUp() throws Exception {
+    /**
+     * Sends SIGHUP and waits until the audit log shows that all files were reloaded. A reload triggered by SIGHUP is
+     * audited even if nothing changed.
+     */
+    private static void sighupAndAwaitReload() throws Exception {
         int before = audit.all().size();
-        gateway.hangUp();
-        await().until(() -> recordedSince(before).stream()
+        gateway.sendSighup();
+        await().until(() -> auditedSince(before).stream()
                 .filter(line -> line.path("event").asText().equals("configuration"))
-                .map(line -> line.path("what").asText() + " "
+                .map(line -> line.path("type").asText() + " "
                         + line.path("namespace").asText())
                 .collect(Collectors.toSet())
                 .containsAll(List.of("configuration ", "certificate ", "trust_policy alpha", "trust_policy beta")));
     }
 
-    private static List<JsonNode> recordedSince(int before) {
+    private static List<JsonNode> auditedSince(int before) {
         List<JsonNode> all = audit.all();
         return all.subList(before, all.size());
     }
 
-    /** What the gateway logged in this test. */
-    private List<String> printed() {
-        List<String> lines = List.copyOf(gateway.log()); // it goes on printing
-        return lines.subList(printedBefore, lines.size());
+    /** Returns the lines that the gateway has logged during the current test. */
+    private List<String> logged() {
+        List<String> lines = List.copyOf(gateway.log()); // Copy the list, because the gateway keeps logging.
+        return lines.subList(logLinesBefore, lines.size());
     }
 
-    private void awaitPrinted(String what) {
-        await("'" + what + "'").until(() -> printed().stream().anyMatch(line -> line.contains(what)));
+    private void awaitLogged(String text) {
+        await("'" + text + "'").until(() -> logged().stream().anyMatch(line -> line.contains(text)));
     }
 
-    /** By whom new connections see themselves served: nodes, and then browsers. */
-    private static List<BigInteger> shown() throws Exception {
+    /** Returns the serial numbers of the certificates that the node port and the console present to new connections. */
+    private static List<BigInteger> presentedSerials() throws Exception {
         String pem = new TlsClient(gateway.port(), "-tls1_3").serverCertificate();
-        var toNodes = (X509Certificate) CertificateFactory.getInstance("X.509")
+        var nodePortCertificate = (X509Certificate) CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
         return List.of(
-                toNodes.getSerialNumber(), ConsoleHttp.certificate(gateway).getSerialNumber());
+                nodePortCertificate.getSerialNumber(),
+                ConsoleHttp.certificate(gateway).getSerialNumber());
     }
 
-    /** Empty: a new connection of this member works. */
-    private static String refusal(Member member) throws Exception {
-        try (MemberChannel channel = new MemberChannel(gateway, member.credential(), member.token())) {
-            return Calling.refusal(channel.channel());
+    /** Makes a call on a new connection. Returns the error, or an empty string if the call succeeds. */
+    private static String refusal(DevCredentials credentials) throws Exception {
+        try (MemberChannel channel = new MemberChannel(gateway, credentials.credential(), credentials.token())) {
+            return StatsCalls.refusal(channel.channel());
         }
     }
 
-    /** A node's certificate by another CA than its namespace's usual one, and a token that belongs to it. */
-    private static Member vouchedForBy(CertificateIssuer authority, DevNamespace namespace, int node) {
+    /**
+     * Returns node credentials whose certificate is issued by the given CA instead of the namespace's CA. The token is
+     * bound to that certificate.
+     */
+    private static DevCredentials issuedBy(CertificateIssuer authority, DevNamespace namespace, int node) {
         Credential credential = authority.certificate(namespace.nodeSpec(node));
-        return new Member(
+        return new DevCredentials(
                 credential, namespace.tokens().token(namespace.tokens().specFor(credential.certificate())));
     }
 
-    private static String register(Member member, int node) throws Exception {
-        try (MemberChannel channel = new MemberChannel(gateway, member.credential(), member.token())) {
+    private static String register(DevCredentials credentials, int node) throws Exception {
+        try (MemberChannel channel = new MemberChannel(gateway, credentials.credential(), credentials.token())) {
             return GatewayServiceGrpc.newBlockingStub(channel.channel())
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(node)
@@ -174,80 +178,80 @@ class ReloadIT {
         }
     }
 
-    private static void assertOneNodeTooMany(Member member, int node) {
-        assertThatThrownBy(() -> register(member, node))
+    private static void assertNodeQuotaExceeded(DevCredentials credentials, int node) {
+        assertThatThrownBy(() -> register(credentials, node))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
                     assertThat(LongLivedClient.reason(refused)).isEqualTo("RESOURCE_EXHAUSTED TOO_MANY_NODES");
                     assertThat(StatusProto.fromThrowable(refused).getDetailsList())
-                            .as("says when to try again")
+                            .as("the error includes a retry delay")
                             .anyMatch(detail -> detail.is(RetryInfo.class));
                 });
     }
 
-    /** An alarm, by its words. */
-    private record Expected(String matter, String whose, String complaint) {
-        String inMetrics() {
-            return "rollcall_alarm{matter=\"" + matter + "\",namespace=\"" + whose + "\"} 1.0";
+    /** An expected alarm: its type, its namespace (or "gateway") and a fragment of its message. */
+    private record ExpectedAlarm(String type, String namespace, String message) {
+        String metricLine() {
+            return "rollcall_alarm{namespace=\"" + namespace + "\",type=\"" + type + "\"} 1.0";
         }
     }
 
-    /** Waits for the alarm; everybody is to learn of it: who reads the log, metrics, the console, the record. */
-    private void awaitAlarm(Expected alarm) throws Exception {
-        await().untilAsserted(() -> assertThat(printed())
-                .anySatisfy(line -> assertThat(line).contains(" WARN ", alarm.whose + ": ", alarm.complaint)));
-        await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).contains(alarm.inMetrics()));
-        assertThat(console.page("/")).contains(alarm.complaint);
-        JsonNode refused = awaitRecord(alarm, "refused");
-        assertThat(refused.path("reason").asText()).isEqualTo("BAD_MATERIAL");
-        assertThat(refused.path("message").asText()).contains(alarm.complaint);
+    /** Waits until the alarm appears in the log, the metrics, the console and the audit log. */
+    private void awaitAlarm(ExpectedAlarm alarm) throws Exception {
+        await().untilAsserted(() -> assertThat(logged())
+                .anySatisfy(line -> assertThat(line).contains(" WARN ", alarm.namespace + ": ", alarm.message)));
+        await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).contains(alarm.metricLine()));
+        assertThat(console.page("/")).contains(alarm.message);
+        JsonNode refused = awaitAuditEvent(alarm, "refused");
+        assertThat(refused.path("reason").asText()).isEqualTo("CONFIGURATION_INVALID");
+        assertThat(refused.path("message").asText()).contains(alarm.message);
     }
 
-    private void awaitAllClear(Expected alarm) throws Exception {
-        awaitPrinted(alarm.whose + ": all is well again");
-        await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain(alarm.inMetrics()));
-        assertThat(console.page("/")).doesNotContain(alarm.complaint);
-        var unused = awaitRecord(alarm, "accepted");
+    private void awaitAlarmCleared(ExpectedAlarm alarm) throws Exception {
+        awaitLogged(alarm.namespace + ": alarm cleared");
+        await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain(alarm.metricLine()));
+        assertThat(console.page("/")).doesNotContain(alarm.message);
+        var unused = awaitAuditEvent(alarm, "accepted");
     }
 
-    private JsonNode awaitRecord(Expected alarm, String outcome) {
+    private JsonNode awaitAuditEvent(ExpectedAlarm alarm, String outcome) {
         return audit.await(
                 "configuration",
-                line -> line.path("seq").asInt() > recordedBefore
-                        && line.path("what").asText().equals(alarm.matter)
-                        && line.path("namespace").asText("gateway").equals(alarm.whose)
+                line -> line.path("seq").asInt() > auditLinesBefore
+                        && line.path("type").asText().equals(alarm.type)
+                        && line.path("namespace").asText("gateway").equals(alarm.namespace)
                         && line.path("outcome").asText().equals(outcome));
     }
 
     @Test
-    void aNewCertificate_isShownToNewConnections_ofNodesAndBrowsers_withoutARestart() throws Exception {
+    void aNewCertificate_isPresentedOnTheNodeAndConsolePorts_withoutARestart() throws Exception {
         Credential renewed =
                 files.certs.serverIssuer().certificate(CertificateSpec.server("CN=Rollcall development gateway"));
         BigInteger serial = renewed.certificate().getSerialNumber();
-        assertThat(shown()).containsExactly(firstSerial, firstSerial);
+        assertThat(presentedSerials()).containsExactly(firstSerial, firstSerial);
 
         files.renew(renewed);
         audit.await(
                 "configuration",
-                line -> line.path("seq").asInt() > recordedBefore
-                        && line.path("what").asText().equals("certificate"));
+                line -> line.path("seq").asInt() > auditLinesBefore
+                        && line.path("type").asText().equals("certificate"));
 
-        await().untilAsserted(() -> assertThat(shown()).containsExactly(serial, serial));
+        await().untilAsserted(() -> assertThat(presentedSerials()).containsExactly(serial, serial));
         assertThat(refusal(files.alpha.node(3))).isEmpty();
         assertThat(refusal(files.beta.node(3))).isEmpty();
     }
 
-    /** Mistakes of those who renew things. */
-    enum Bad {
+    /** Typical mistakes when certificates, keys or CRLs are replaced. */
+    enum InvalidChange {
         CERTIFICATE_WITHOUT_ITS_KEY("certificate", "gateway", "does not belong to the certificate") {
             @Override
-            void in(Tenancy files) throws Exception {
+            void applyTo(TenantFiles files) throws Exception {
                 Credential other = files.certs.serverIssuer().certificate(CertificateSpec.server("CN=gateway"));
-                Tenancy.write(files.certificate, other.certificatePem());
+                TenantFiles.write(files.certificate, other.certificatePem());
             }
         },
         EXPIRED_CERTIFICATE("certificate", "gateway", "expired on") {
             @Override
-            void in(Tenancy files) throws Exception {
+            void applyTo(TenantFiles files) throws Exception {
                 Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
                 files.renew(files.certs
                         .serverIssuer()
@@ -257,99 +261,100 @@ class ReloadIT {
         },
         DAMAGED_BUNDLE("trust_policy", "alpha", "trust bundle of alpha: ") {
             @Override
-            void in(Tenancy files) throws Exception {
-                String whole = files.good(files.bundle);
-                Tenancy.write(files.bundle, whole.substring(0, whole.length() / 2));
+            void applyTo(TenantFiles files) throws Exception {
+                String content = files.original(files.bundle);
+                TenantFiles.write(files.bundle, content.substring(0, content.length() / 2));
             }
         },
-        VANISHED_TOKEN_KEYS("trust_policy", "alpha", "jwks.json cannot be read") {
+        MISSING_JWKS("trust_policy", "alpha", "jwks.json cannot be read") {
             @Override
-            void in(Tenancy files) throws Exception {
+            void applyTo(TenantFiles files) throws Exception {
                 Files.delete(files.jwks);
             }
         },
         DAMAGED_REVOCATION_LIST("trust_policy", "alpha", "revocation list of alpha: ") {
             @Override
-            void in(Tenancy files) throws Exception {
-                String whole = files.good(files.crl);
-                Tenancy.write(files.crl, whole.substring(0, whole.length() / 2));
+            void applyTo(TenantFiles files) throws Exception {
+                String content = files.original(files.crl);
+                TenantFiles.write(files.crl, content.substring(0, content.length() / 2));
             }
         };
 
-        private final Expected alarm;
+        private final ExpectedAlarm alarm;
 
-        Bad(String matter, String whose, String complaint) {
-            alarm = new Expected(matter, whose, complaint);
+        InvalidChange(String type, String namespace, String message) {
+            alarm = new ExpectedAlarm(type, namespace, message);
         }
 
-        abstract void in(Tenancy files) throws Exception;
+        abstract void applyTo(TenantFiles files) throws Exception;
     }
 
     @ParameterizedTest
     @EnumSource
-    void i3_badMaterial_keepsTheOld_andRaisesAnAlarm_untilThereIsGoodAgain(Bad bad) throws Exception {
-        bad.in(files);
-        awaitAlarm(bad.alarm);
-        assertThat(shown()).containsExactly(firstSerial, firstSerial);
+    void i3_anInvalidFile_keepsThePreviousOneActive_andRaisesAnAlarmUntilFixed(InvalidChange change) throws Exception {
+        change.applyTo(files);
+        awaitAlarm(change.alarm);
+        assertThat(presentedSerials()).containsExactly(firstSerial, firstSerial);
         assertThat(refusal(files.alpha.node(3))).isEmpty();
         assertThat(refusal(files.beta.node(3))).isEmpty();
         assertUndisturbed();
 
-        files.putBack();
-        hangUp();
-        awaitAllClear(bad.alarm);
+        files.restore();
+        sighupAndAwaitReload();
+        awaitAlarmCleared(change.alarm);
     }
 
     @Test
-    void i3_ofANamespacesFiles_allAreTakenOrNone_whateverBecomesOfAnothers() throws Exception {
-        CertificateIssuer alphasNew = Tenancy.newAuthority();
-        CertificateIssuer betasNew = Tenancy.newAuthority("beta");
-        Member newOfAlpha = vouchedForBy(alphasNew, files.alpha, 4);
-        Member newOfBeta = vouchedForBy(betasNew, files.beta, 4);
-        assertThat(refusal(newOfBeta)).isNotEmpty();
+    void i3_aNamespacesFiles_areAppliedAtomically_andIndependentlyOfOtherNamespaces() throws Exception {
+        CertificateIssuer newAlphaCa = TenantFiles.newAuthority();
+        CertificateIssuer newBetaCa = TenantFiles.newAuthority("beta");
+        DevCredentials newAlphaNode = issuedBy(newAlphaCa, files.alpha, 4);
+        DevCredentials newBetaNode = issuedBy(newBetaCa, files.beta, 4);
+        assertThat(refusal(newBetaNode)).isNotEmpty();
 
-        Tenancy.write(files.jwks, "{\"keys\":[");
-        Tenancy.write(files.bundle, alphasNew.credential().certificatePem());
-        Tenancy.write(
+        TenantFiles.write(files.jwks, "{\"keys\":[");
+        TenantFiles.write(files.bundle, newAlphaCa.credential().certificatePem());
+        TenantFiles.write(
                 files.betaBundle,
-                files.good(files.betaBundle) + betasNew.credential().certificatePem());
+                files.original(files.betaBundle) + newBetaCa.credential().certificatePem());
 
-        awaitAlarm(new Expected("trust_policy", "alpha", "not a JWK set"));
-        await().until(() -> refusal(newOfBeta).isEmpty());
+        awaitAlarm(new ExpectedAlarm("trust_policy", "alpha", "not a JWK set"));
+        await().until(() -> refusal(newBetaNode).isEmpty());
         assertThat(refusal(files.beta.node(3))).isEmpty();
         assertThat(refusal(files.alpha.node(3))).isEmpty();
-        assertThat(refusal(newOfAlpha)).isNotEmpty();
+        assertThat(refusal(newAlphaNode)).isNotEmpty();
         assertUndisturbed();
     }
 
     @Test
-    void onSighup_changesAreTakenAtOnce() throws Exception {
-        CertificateIssuer second = Tenancy.newAuthority();
-        Member newcomer = vouchedForBy(second, files.alpha, 4);
-        Tenancy.write(
-                files.bundle, files.good(files.bundle) + second.credential().certificatePem());
+    void onSighup_changesAreAppliedImmediately() throws Exception {
+        CertificateIssuer secondCa = TenantFiles.newAuthority();
+        DevCredentials newcomer = issuedBy(secondCa, files.alpha, 4);
+        TenantFiles.write(
+                files.bundle,
+                files.original(files.bundle) + secondCa.credential().certificatePem());
 
-        hangUp();
+        sighupAndAwaitReload();
 
         assertThat(refusal(newcomer)).isEmpty();
-        awaitPrinted("SIGHUP: reading all files again");
+        awaitLogged("SIGHUP: reloading all files");
     }
 
     @Test
-    void theLogLevel_isTakenFromTheChangedConfiguration() throws Exception {
-        String said = "SIGHUP: reading all files again";
-        Tenancy.write(files.yaml, "log-level: warn\n" + files.good(files.yaml));
-        hangUp();
-        awaitPrinted(said);
+    void aChangedLogLevel_isAppliedOnReload() throws Exception {
+        String sighupMessage = "SIGHUP: reloading all files";
+        TenantFiles.write(files.yaml, "log-level: warn\n" + files.original(files.yaml));
+        sighupAndAwaitReload();
+        awaitLogged(sighupMessage);
 
-        printedBefore = gateway.log().size();
-        hangUp();
-        assertThat(printed()).noneMatch(line -> line.contains(said));
+        logLinesBefore = gateway.log().size();
+        sighupAndAwaitReload();
+        assertThat(logged()).noneMatch(line -> line.contains(sighupMessage));
 
-        Tenancy.write(files.yaml, files.good(files.yaml));
-        hangUp();
-        hangUp();
-        awaitPrinted(said);
+        TenantFiles.write(files.yaml, files.original(files.yaml));
+        sighupAndAwaitReload();
+        sighupAndAwaitReload();
+        awaitLogged(sighupMessage);
     }
 
     @Test
@@ -358,8 +363,9 @@ class ReloadIT {
         DevNamespace gamma = files.certs.namespace("gamma");
         assertThat(refusal(gamma.node(1))).isNotEmpty();
 
-        Tenancy.write(
-                files.yaml, files.good(files.yaml) + """
+        TenantFiles.write(
+                files.yaml,
+                files.original(files.yaml) + """
                   gamma:
                     trust-bundle: gamma/ca.pem
                     jwks: gamma/jwks.json
@@ -367,38 +373,39 @@ class ReloadIT {
                     quotas: {nodes: 1}
                 """.formatted(gamma.name().issuer()));
 
-        awaitPrinted("the changed configuration file is in force");
+        awaitLogged("reloaded the configuration file");
         await().until(() -> refusal(gamma.node(1)).isEmpty());
         try (LongLivedClient first = new LongLivedClient(gateway, gamma.node(1), 1)) {
-            assertOneNodeTooMany(gamma.node(2), 2);
-            first.assertUndisturbed();
+            assertNodeQuotaExceeded(gamma.node(2), 2);
+            first.assertStillConnected();
             assertThat(console.page("/namespaces")).contains("data-namespace=\"gamma\"");
-            assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_nodes_active{namespace=\"gamma\"} 1.0");
+            assertThat(ConsoleHttp.scrape(gateway))
+                    .contains("rollcall_nodes{namespace=\"gamma\",status=\"active\"} 1.0");
         }
     }
 
     @Test
-    void aChangedQuota_countsFromTheNextCallOn() throws Exception {
-        Tenancy.write(files.yaml, files.withAlphas("quotas: {nodes: 1}"));
-        awaitPrinted("the changed configuration file is in force");
-        assertOneNodeTooMany(files.alpha.node(4), 4);
+    void aChangedQuota_appliesToTheNextCall() throws Exception {
+        TenantFiles.write(files.yaml, files.withAlphaSetting("quotas: {nodes: 1}"));
+        awaitLogged("reloaded the configuration file");
+        assertNodeQuotaExceeded(files.alpha.node(4), 4);
         assertThat(register(files.beta.node(4), 4)).isEqualTo("registered");
 
-        printedBefore = gateway.log().size();
-        files.putBack();
-        awaitPrinted("the changed configuration file is in force");
+        logLinesBefore = gateway.log().size();
+        files.restore();
+        awaitLogged("reloaded the configuration file");
         assertThat(register(files.alpha.node(4), 4)).isEqualTo("registered");
     }
 
     @Test
-    void i3_anUnknownKey_changesNothing_andTheAlarmNamesTheNearest() throws Exception {
-        Tenancy.write(files.yaml, "quota-nods: 5\n" + files.withAlphas("quotas: {nodes: 1}"));
-        Expected alarm = new Expected("configuration", "gateway", "quota-nods: unknown key; did you mean");
+    void i3_anUnknownKey_changesNothing_andTheAlarmSuggestsTheNearestKey() throws Exception {
+        TenantFiles.write(files.yaml, "quota-nods: 5\n" + files.withAlphaSetting("quotas: {nodes: 1}"));
+        ExpectedAlarm alarm = new ExpectedAlarm("configuration", "gateway", "quota-nods: unknown key; did you mean");
         awaitAlarm(alarm);
-        awaitPrinted("did you mean 'quota-nodes'?");
+        awaitLogged("did you mean 'quota-nodes'?");
         assertThat(register(files.alpha.node(5), 5)).isEqualTo("registered");
 
-        files.putBack();
-        awaitAllClear(alarm);
+        files.restore();
+        awaitAlarmCleared(alarm);
     }
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What {@code sslscan} finds out about a port: somebody else's eyes. */
+/** The result of scanning a port with {@code sslscan}, an independent TLS scanner. */
 final class TlsScan {
     private static final Pattern ENABLED = Pattern.compile("(?m)^(SSLv\\d|TLSv1\\.\\d) +enabled$");
     private static final Pattern CIPHER =
@@ -20,37 +20,42 @@ final class TlsScan {
         this.text = text;
     }
 
-    /** @param member whose certificate to show, should the port ask for one */
-    static TlsScan of(int port, Path member) throws IOException, InterruptedException {
+    /**
+     * Scans a port on localhost.
+     *
+     * @param credentialsDir the directory with the client certificate and key to present if the server requests a
+     *     certificate
+     */
+    static TlsScan of(int port, Path credentialsDir) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(Tool.SSLSCAN.path(), "--no-colour", "--no-groups"));
-        command.add("--certs=" + member.resolve("cert.pem"));
-        command.add("--pk=" + member.resolve("key.pem"));
+        command.add("--certs=" + credentialsDir.resolve("cert.pem"));
+        command.add("--pk=" + credentialsDir.resolve("key.pem"));
         command.add("localhost:" + port);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int exit = process.waitFor();
-        if (exit != 0) {
-            throw new AssertionError("sslscan ended with " + exit + ": " + text);
+        int exitCode = process.waitFor();
+        if (exitCode != 0) {
+            throw new AssertionError("sslscan exited with code " + exitCode + ": " + text);
         }
         return new TlsScan(text);
     }
 
-    /** The versions that are served, old ones by their names. */
+    /** Returns the enabled protocol versions, such as {@code TLSv1.2} or {@code SSLv3}. */
     List<String> versions() {
-        return ENABLED.matcher(text).results().map(found -> found.group(1)).toList();
+        return ENABLED.matcher(text).results().map(match -> match.group(1)).toList();
     }
 
-    /** The suites that were accepted in this version, in openssl's names. */
+    /** Returns the OpenSSL names of the cipher suites that the server accepted for this protocol version. */
     List<String> ciphers(String version) {
         return CIPHER.matcher(text)
                 .results()
-                .filter(found -> found.group(1).equals(version))
-                .map(found -> found.group(2))
+                .filter(match -> match.group(1).equals(version))
+                .map(match -> match.group(2))
                 .toList();
     }
 
-    /** Everything it said. */
+    /** Returns the complete output of {@code sslscan}. */
     String text() {
         return text;
     }

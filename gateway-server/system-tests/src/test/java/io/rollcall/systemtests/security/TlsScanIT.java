@@ -24,35 +24,36 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What those find who scan the ports of nodes and browsers: TLS 1.2 and 1.3 alone, always with forward secrecy and
- * authenticated encryption (RFC 9325 §4.2). Once with each kind of key, since what an elliptic curve's cannot do, such
- * as RSA key exchange, says nothing about a gateway that was given the other.
- *
- * <p>Planted bugs: a suite with CBC, and one with RSA key exchange, at the nodes' port; Jetty's own choice of suites at
- * the browsers', and Java's own choice of signatures there, which has ECDSA with SHA-1 in it.
+ * Scans the node port and the console port. Both must offer only TLS 1.2 and 1.3, always with forward secrecy and
+ * authenticated encryption (RFC 9325 §4.2). Each test runs with an EC and an RSA server key, because some weaknesses,
+ * such as RSA key exchange, are possible with only one key type.
  */
 @Timeout(120)
 class TlsScanIT {
-    private static final List<String> OF_TLS_1_3 =
+    private static final List<String> TLS_1_3_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
     private static final String EPHEMERAL_AND_AUTHENTICATED =
             "ECDHE-(ECDSA|RSA)-(AES(128|256)-GCM-SHA\\d+|CHACHA20-POLY1305)";
 
-    // As openssl ciphers takes them; the level lets openssl offer what it thinks too weak itself.
-    private static final String ANY = "ALL:@SECLEVEL=0";
-    private static final String GOOD = "ECDHE+AESGCM";
+    // OpenSSL cipher lists. SECLEVEL=0 lets OpenSSL offer suites that it considers too weak.
+    private static final String ALL_SUITES = "ALL:@SECLEVEL=0";
+    private static final String STRONG_SUITES = "ECDHE+AESGCM";
     private static final String RSA_KEY_EXCHANGE = "kRSA:@SECLEVEL=0";
-    private static final String NOT_AUTHENTICATED = "kECDHE:!AESGCM:!CHACHA20:!ARIAGCM:!AESCCM:@SECLEVEL=0";
+    private static final String NON_AEAD_SUITES = "kECDHE:!AESGCM:!CHACHA20:!ARIAGCM:!AESCCM:@SECLEVEL=0";
 
-    private static final List<NodeRange> ONE = List.of(NodeRange.parse("alpha:1-1"));
+    private static final List<NodeRange> ONE_NODE = List.of(NodeRange.parse("alpha:1-1"));
 
     @TempDir
     private static Path dir;
 
     private static final List<InProcessGateway> gateways = new ArrayList<>();
 
-    /** @param member the files of one who is let in */
-    record Endpoint(String name, int port, Path member) {
+    /**
+     * A port to scan.
+     *
+     * @param credentialsDir the directory with the credentials of a valid client
+     */
+    record Endpoint(String name, int port, Path credentialsDir) {
         @Override
         public String toString() {
             return name;
@@ -61,17 +62,17 @@ class TlsScanIT {
 
     @BeforeAll
     static void start() throws Exception {
-        gateways.add(GatewayBuilder.in(dir.resolve("ec")).nodes(ONE).start());
+        gateways.add(GatewayBuilder.in(dir.resolve("ec")).nodes(ONE_NODE).start());
         Path certs = dir.resolve("rsa/certs");
         DevCerts rsa = DevCerts.in(certs);
-        rsa.issue(ONE);
-        Credential own = rsa.serverIssuer()
+        rsa.issue(ONE_NODE);
+        Credential rsaCredential = rsa.serverIssuer()
                 .certificate(CertificateSpec.server("CN=gateway").keys(RsaKeys.generate(2048)));
-        Path certificate = Files.writeString(certs.resolve("rsa.pem"), own.certificatePem());
-        Path key = Files.writeString(certs.resolve("rsa-key.pem"), own.keyPem());
+        Path certificate = Files.writeString(certs.resolve("rsa.pem"), rsaCredential.certificatePem());
+        Path key = Files.writeString(certs.resolve("rsa-key.pem"), rsaCredential.keyPem());
         gateways.add(GatewayBuilder.in(dir.resolve("rsa"))
                 .certs(rsa)
-                .options("--certificate", certificate.toString(), "--key", key.toString())
+                .options("--tls-certificate", certificate.toString(), "--tls-key", key.toString())
                 .start());
     }
 
@@ -84,21 +85,23 @@ class TlsScanIT {
     static Stream<Endpoint> endpoints() {
         return gateways.stream().flatMap(gateway -> {
             String key = gateway == gateways.get(0) ? "EC" : "RSA";
-            Path member = gateway.certs().namespace("alpha").nodeDirectory(1);
+            Path credentialsDir = gateway.certs().namespace("alpha").nodeDirectory(1);
             return Stream.of(
-                    new Endpoint("nodes, " + key, gateway.port(), member),
+                    new Endpoint("node port, " + key, gateway.port(), credentialsDir),
                     new Endpoint(
-                            "browsers, " + key, URI.create(gateway.console()).getPort(), member));
+                            "console port, " + key,
+                            URI.create(gateway.consoleUrl()).getPort(),
+                            credentialsDir));
         });
     }
 
     @ParameterizedTest
     @MethodSource("endpoints")
-    void aScanner_findsNothingOld_nothingWeak(Endpoint endpoint) throws Exception {
-        TlsScan scan = TlsScan.of(endpoint.port, endpoint.member);
+    void aScanner_findsNoObsoleteProtocolsOrWeakSuites(Endpoint endpoint) throws Exception {
+        TlsScan scan = TlsScan.of(endpoint.port, endpoint.credentialsDir);
 
         assertThat(scan.versions()).containsExactly("TLSv1.2", "TLSv1.3");
-        assertThat(scan.ciphers("TLSv1.3")).isNotEmpty().isSubsetOf(OF_TLS_1_3);
+        assertThat(scan.ciphers("TLSv1.3")).isNotEmpty().isSubsetOf(TLS_1_3_SUITES);
         assertThat(scan.ciphers("TLSv1.2")).isNotEmpty().allSatisfy(cipher -> assertThat(cipher)
                 .matches(EPHEMERAL_AND_AUTHENTICATED));
         assertThat(scan.text())
@@ -110,48 +113,54 @@ class TlsScanIT {
 
     @ParameterizedTest
     @MethodSource("endpoints")
-    void anOldClient_isRefused(Endpoint endpoint) throws Exception {
+    void aTls10OrTls11Client_isRefused(Endpoint endpoint) throws Exception {
         for (String protocol : List.of("-tls1", "-tls1_1")) {
-            assertThat(new TlsClient(endpoint.port, protocol).offer(ANY, endpoint.member))
+            assertThat(new TlsClient(endpoint.port, protocol).connectWithCiphers(ALL_SUITES, endpoint.credentialsDir))
                     .as(protocol)
-                    .contains("alert protocol version"); // by the server, not by openssl itself
+                    .contains(
+                            "alert protocol version"); // Proves that the server, not the client, rejected the version.
         }
     }
 
     @ParameterizedTest
     @MethodSource("endpoints")
-    void aClientOfTls12_getsForwardSecrecyAndAuthenticatedEncryption_orNothing(Endpoint endpoint) throws Exception {
+    void aTls12Client_mustUseForwardSecrecyAndAuthenticatedEncryption(Endpoint endpoint) throws Exception {
         TlsClient client = new TlsClient(endpoint.port, "-tls1_2");
-        assertThat(client.offer(GOOD, endpoint.member))
+        assertThat(client.connectWithCiphers(STRONG_SUITES, endpoint.credentialsDir))
                 .contains("New, TLSv1.2, Cipher is ECDHE-")
-                .contains("Secure Renegotiation IS supported"); // RFC 5746: nothing can be put before a handshake
-        for (String suites : List.of(RSA_KEY_EXCHANGE, NOT_AUTHENTICATED)) {
-            assertThat(client.offer(suites, endpoint.member))
+                .contains("Secure Renegotiation IS supported"); // The server implements RFC 5746.
+        for (String suites : List.of(RSA_KEY_EXCHANGE, NON_AEAD_SUITES)) {
+            assertThat(client.connectWithCiphers(suites, endpoint.credentialsDir))
                     .as(suites)
                     .contains("CONNECTED", "Cipher is (NONE)")
                     .doesNotContain("no ciphers available");
         }
     }
 
-    static Stream<Endpoint> browsers() {
-        return endpoints().filter(endpoint -> endpoint.name.startsWith("browsers"));
+    static Stream<Endpoint> consoleEndpoints() {
+        return endpoints().filter(endpoint -> endpoint.name.startsWith("console port"));
     }
 
-    /** BoringSSL, at the nodes' port, still signs so for such a client, and netty gives no way to tell it not to. */
+    /**
+     * Verifies that the console port refuses SHA-1 handshake signatures. The node port is not tested, because that port
+     * uses BoringSSL. BoringSSL still signs with SHA-1 if the client accepts nothing else, and Netty has no option to
+     * disable that behavior.
+     */
     @ParameterizedTest
-    @MethodSource("browsers")
-    void whoTakesOnlySignaturesWithSha1_isRefused(Endpoint endpoint) throws Exception {
+    @MethodSource("consoleEndpoints")
+    void aClientThatAcceptsOnlySha1Signatures_isRefused(Endpoint endpoint) throws Exception {
         TlsClient client = new TlsClient(endpoint.port, "-tls1_2");
-        assertThat(client.accept("ECDSA+SHA256:RSA+SHA256:RSA-PSS+SHA256", endpoint.member))
+        assertThat(client.connectWithSignatureAlgorithms(
+                        "ECDSA+SHA256:RSA+SHA256:RSA-PSS+SHA256", endpoint.credentialsDir))
                 .contains("Peer signing digest: SHA256");
-        assertThat(client.accept("ECDSA+SHA1:RSA+SHA1", endpoint.member))
+        assertThat(client.connectWithSignatureAlgorithms("ECDSA+SHA1:RSA+SHA1", endpoint.credentialsDir))
                 .doesNotContain("Peer signing digest: SHA1")
                 .contains("Cipher is (NONE)");
     }
 
     @ParameterizedTest
     @MethodSource("endpoints")
-    void whoOffersCompression_getsNone(Endpoint endpoint) throws Exception {
-        assertThat(CompressionOffer.answered(endpoint.port)).isZero();
+    void compression_isNeverNegotiated(Endpoint endpoint) throws Exception {
+        assertThat(CompressionOffer.negotiatedMethod(endpoint.port)).isZero();
     }
 }

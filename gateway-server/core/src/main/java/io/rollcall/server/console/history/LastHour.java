@@ -20,38 +20,41 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The last hour of all namespaces, for the console: samples every ten seconds, and each leader. Kept in memory of a fixed
- * size; when that is used up, nothing is kept of further namespaces.
+ * Keeps one hour of history for each namespace, for display in the console. The history consists of a sample of each
+ * metric every ten seconds, and every leader change. Total memory usage is limited. Namespaces that are added after the
+ * memory limit is reached have no history.
  *
- * <p>A restart loses the samples. The leaders come back from the registry's stored history, as far as it reaches.
+ * <p>The samples are lost on restart. The leader history is rebuilt from the recent changes that the registry retains.
  *
- * <p>Threads: the registry's writer reports changes, one timer samples, any thread reads.
+ * <p>The registry's writer thread reports changes, one timer thread takes samples, and any thread may read.
  */
 public final class LastHour implements RegistryListener {
-    /** Between two samples. */
+    /** The time between samples. */
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    static final Duration HOUR = INTERVAL.multipliedBy(SampleRing.MOST);
+    static final Duration HOUR = INTERVAL.multipliedBy(SampleRing.CAPACITY);
 
-    private final long mostBytes;
+    private final long maxBytes;
     private final Clock clock;
     private final Map<NamespaceName, NamespaceHour> hours = new ConcurrentHashMap<>();
-    private final Set<NamespaceName> leftOut = ConcurrentHashMap.newKeySet();
-    /** Heartbeats counted up to the last sample; used by the timer alone. */
-    private final Map<NamespaceName, Long> counted = new HashMap<>();
-    /** Guarded by itself. */
-    private final SampleRing handlingMicros = new SampleRing();
+    private final Set<NamespaceName> excluded = ConcurrentHashMap.newKeySet();
+    /** The total heartbeat count of each namespace at the last sample. Accessed only by the timer thread. */
+    private final Map<NamespaceName, Long> heartbeatTotals = new HashMap<>();
+    /**
+     * The gateway's p99 call latency in each sampling interval, in microseconds. Synchronize on this ring to access it.
+     */
+    private final SampleRing latencySamples = new SampleRing();
 
-    /** @param mostBytes how much memory all of it may take */
-    public LastHour(long mostBytes, Clock clock) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes the maximum memory, in bytes, that the histories of all namespaces may use together */
+    public LastHour(long maxBytes, Clock clock) {
+        this.maxBytes = maxBytes;
         this.clock = clock;
     }
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-        if (bytes() + NamespaceHour.BYTES > mostBytes) {
-            leftOut.add(namespace);
+        if (bytes() + NamespaceHour.BYTES > maxBytes) {
+            excluded.add(namespace);
         } else {
             hours.put(namespace, new NamespaceHour(state, history, clock.instant()));
         }
@@ -60,7 +63,7 @@ public final class LastHour implements RegistryListener {
     @Override
     public void end(NamespaceName namespace) {
         hours.remove(namespace);
-        leftOut.remove(namespace);
+        excluded.remove(namespace);
     }
 
     @Override
@@ -72,35 +75,39 @@ public final class LastHour implements RegistryListener {
     }
 
     /**
-     * Takes the samples of one interval. Called by one thread, every {@link #INTERVAL}.
+     * Records one sample of each metric. Must be called every {@link #INTERVAL}, always from the same thread.
      *
-     * @param heartbeats accepted of a namespace since the start
-     * @param silenceMillis of its nodes now, as in {@link NamespaceHistory#silenceMillis}
-     * @param handling how fast calls were answered in this interval, as in {@link GatewayHistory#handlingMicros}
+     * @param heartbeats returns the number of heartbeats accepted in a namespace since startup
+     * @param heartbeatAgeMillis returns the 99th percentile of the time since each node's last heartbeat, as in
+     *     {@link NamespaceHistory#heartbeatAgeMillis}
+     * @param latencyMicros returns the p99 call latency of this interval, as in {@link GatewayHistory#latencyMicros}
      */
     public void sample(
             ToLongFunction<NamespaceName> heartbeats,
-            ToIntFunction<NamespaceName> silenceMillis,
-            IntSupplier handling) {
+            ToIntFunction<NamespaceName> heartbeatAgeMillis,
+            IntSupplier latencyMicros) {
         Instant now = clock.instant();
         hours.forEach((name, hour) -> {
             long total = heartbeats.applyAsLong(name);
-            Long before = counted.put(name, total);
-            hour.sample((int) (total - (before == null ? 0 : before)), silenceMillis.applyAsInt(name), now);
+            Long before = heartbeatTotals.put(name, total);
+            hour.sample((int) (total - (before == null ? 0 : before)), heartbeatAgeMillis.applyAsInt(name), now);
         });
-        synchronized (handlingMicros) {
-            handlingMicros.add(handling.getAsInt());
+        synchronized (latencySamples) {
+            latencySamples.add(latencyMicros.getAsInt());
         }
     }
 
-    /** Returns the last hour of a namespace; empty if it is not served, or there was no memory left for it. */
+    /**
+     * Returns the history of a namespace. Returns empty if the gateway does not serve the namespace, or keeps no
+     * history for it because the memory limit was reached.
+     */
     public Optional<NamespaceHistory> of(NamespaceName namespace) {
         return Optional.ofNullable(hours.get(namespace)).map(NamespaceHour::history);
     }
 
     public GatewayHistory ofGateway() {
-        synchronized (handlingMicros) {
-            return new GatewayHistory(INTERVAL, handlingMicros.samples(), bytes(), mostBytes, leftOut.size());
+        synchronized (latencySamples) {
+            return new GatewayHistory(INTERVAL, latencySamples.samples(), bytes(), maxBytes, excluded.size());
         }
     }
 

@@ -8,21 +8,25 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The leaders of a namespace, one after the other, without a gap: at most {@value #MOST}. Guarded by its owner.
+ * The leader history of a namespace, as a list of consecutive spans. A span is a period during which neither the term
+ * nor the leader changes; a period without a leader is also a span. At most {@value #MAX_SPANS} spans are kept. Callers
+ * must synchronize access.
  *
  * <pre>
- *   13:08 node 3, term 40     13:42 none, term 40     13:43 node 7, term 41 …
+ *   from 13:08   node 3 is the leader, term 40
+ *   from 13:42   no leader, term 40
+ *   from 13:43   node 7 is the leader, term 41
  * </pre>
  */
 final class LeaderSpans {
-    static final int MOST = 100;
+    static final int MAX_SPANS = 100;
 
-    /** One span with its instant and its node id. */
+    /** The approximate memory use of one span in bytes, including its timestamp and node ID. */
     static final int SPAN_BYTES = 96;
 
     private final ArrayDeque<LeaderSpan> spans = new ArrayDeque<>();
 
-    /** Begins a span if node or term differ from the last one's. */
+    /** Starts a new span if the leader or term differs from that of the last span. */
     void add(LeaderRegister register) {
         OptionalInt node = register.current()
                 .map(session -> OptionalInt.of(session.node().value()))
@@ -31,16 +35,17 @@ final class LeaderSpans {
         if (last != null && last.node().equals(node) && last.term() == register.term()) {
             return;
         }
-        // The wall clock may have been set back meanwhile.
+        // If the wall clock was set back, start the new span at the same time as the previous span, so that the spans
+        // stay in order.
         boolean isInOrder = last == null || !register.since().isBefore(last.since());
         spans.add(new LeaderSpan(isInOrder ? register.since() : last.since(), node, register.term()));
-        if (spans.size() > MOST) {
+        if (spans.size() > MAX_SPANS) {
             spans.removeFirst();
         }
     }
 
-    /** Forgets what ended before that time. */
-    void forgetBefore(Instant time) {
+    /** Removes the spans that ended before the given time. */
+    void removeBefore(Instant time) {
         while (spans.size() > 1) {
             LeaderSpan first = spans.removeFirst();
             if (spans.getFirst().since().isAfter(time)) {

@@ -10,34 +10,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last hour of one namespace. The registry's writer adds changes, a timer samples, and viewers read; each holds the
- * lock for microseconds at most.
+ * One namespace's history for the last hour. The registry's writer thread adds changes, a timer thread takes samples,
+ * and console threads read the history. All of these threads synchronize on this object, but hold the lock for
+ * microseconds at most.
  */
 final class NamespaceHour {
     private static final int RINGS = 7;
 
-    /** Twice, since the history given to viewers is kept until it changes; and the objects around. */
-    static final int BYTES = 2 * RINGS * SampleRing.BYTES + LeaderSpans.MOST * LeaderSpans.SPAN_BYTES + 1_024;
+    /**
+     * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
+     * cached history snapshot holds a copy of the buffer. Another 1,024 bytes cover object overhead.
+     */
+    static final int BYTES = 2 * RINGS * SampleRing.BYTES + LeaderSpans.MAX_SPANS * LeaderSpans.SPAN_BYTES + 1_024;
 
     private final LeaderSpans leaders = new LeaderSpans();
     private final SampleRing heartbeats = new SampleRing();
-    private final SampleRing silence = new SampleRing();
+    private final SampleRing heartbeatAge = new SampleRing();
     private final SampleRing active = new SampleRing();
     private final SampleRing suspected = new SampleRing();
     private final SampleRing failed = new SampleRing();
     private final SampleRing joined = new SampleRing();
     private final SampleRing left = new SampleRing();
     private NamespaceState state;
-    /** Since the last sample; so is {@link #leftLately}. */
-    private int joinedLately;
+    /** The number of nodes that joined since the last sample. */
+    private int joinedSinceSample;
 
-    private int leftLately;
+    private int leftSinceSample;
     private Instant sampledAt;
-    private @Nullable NamespaceHistory shown;
+    private @Nullable NamespaceHistory snapshot;
 
     /**
-     * @param entries the changes that are still known, so that leaders outlive a restart
-     * @param now when the recording begins
+     * @param entries the recent changes that the registry has retained. They are used to rebuild the leader history
+     *     after a restart.
+     * @param now the time at which recording starts
      */
     NamespaceHour(NamespaceState state, List<LogEntry> entries, Instant now) {
         this.state = state;
@@ -50,9 +55,10 @@ final class NamespaceHour {
         int ended = (int) entries.stream()
                 .filter(entry -> entry.change().ended().isPresent())
                 .count();
-        leftLately += ended;
-        // A node that registers again leaves and joins: the number of live nodes stays.
-        joinedLately += after.liveCount() - state.liveCount() + ended;
+        leftSinceSample += ended;
+        // The number of joins is the net change in the live node count, plus the number of sessions that ended. A node
+        // that registers again therefore counts as one departure and one join.
+        joinedSinceSample += after.liveCount() - state.liveCount() + ended;
         state = after;
         addLeaders(entries);
     }
@@ -67,42 +73,43 @@ final class NamespaceHour {
 
     private void add(LeaderRegister register) {
         leaders.add(register);
-        shown = null;
+        snapshot = null;
     }
 
     /**
-     * @param beats heartbeats since the last sample
-     * @param silenceMillis as in {@link NamespaceHistory#silenceMillis}
+     * @param heartbeatCount the number of heartbeats since the last sample
+     * @param heartbeatAgeMillis the 99th percentile, across the namespace's nodes, of the time since each node's last
+     *     heartbeat; see {@link NamespaceHistory#heartbeatAgeMillis}
      */
-    synchronized void sample(int beats, int silenceMillis, Instant now) {
-        heartbeats.add(beats);
-        silence.add(silenceMillis);
+    synchronized void sample(int heartbeatCount, int heartbeatAgeMillis, Instant now) {
+        heartbeats.add(heartbeatCount);
+        heartbeatAge.add(heartbeatAgeMillis);
         active.add(state.liveCount() - state.suspected());
         suspected.add(state.suspected());
         failed.add(state.failed());
-        joined.add(joinedLately);
-        left.add(leftLately);
-        joinedLately = 0;
-        leftLately = 0;
-        leaders.forgetBefore(now.minus(LastHour.HOUR));
+        joined.add(joinedSinceSample);
+        left.add(leftSinceSample);
+        joinedSinceSample = 0;
+        leftSinceSample = 0;
+        leaders.removeBefore(now.minus(LastHour.HOUR));
         sampledAt = now;
-        shown = null;
+        snapshot = null;
     }
 
     synchronized NamespaceHistory history() {
-        NamespaceHistory history = shown;
+        NamespaceHistory history = snapshot;
         if (history == null) {
             history = new NamespaceHistory(
                     sampledAt,
                     leaders.all(),
                     heartbeats.samples(),
-                    silence.samples(),
+                    heartbeatAge.samples(),
                     active.samples(),
                     suspected.samples(),
                     failed.samples(),
                     joined.samples(),
                     left.samples());
-            shown = history;
+            snapshot = history;
         }
         return history;
     }

@@ -2,22 +2,22 @@ package io.rollcall.server.console.history;
 
 import io.rollcall.adminui.Samples;
 
-/** The latest {@value #MOST} numbers; a new one replaces the oldest. Guarded by its owner. */
+/** A ring buffer of the latest {@value #CAPACITY} samples. Callers must synchronize access. */
 final class SampleRing {
-    static final int MOST = 360;
-    static final int BYTES = MOST * Integer.BYTES;
+    static final int CAPACITY = 360;
+    static final int BYTES = CAPACITY * Integer.BYTES;
 
-    private final int[] values = new int[MOST];
+    private final int[] values = new int[CAPACITY];
     private long added;
 
     void add(int value) {
-        values[(int) (added++ % MOST)] = value;
+        values[(int) (added++ % CAPACITY)] = value;
     }
 
     Samples samples() {
-        int[] ordered = new int[(int) Math.min(added, MOST)];
+        int[] ordered = new int[(int) Math.min(added, CAPACITY)];
         for (int i = 0; i < ordered.length; i++) {
-            ordered[i] = values[(int) ((added - ordered.length + i) % MOST)];
+            ordered[i] = values[(int) ((added - ordered.length + i) % CAPACITY)];
         }
         return Samples.of(ordered);
     }

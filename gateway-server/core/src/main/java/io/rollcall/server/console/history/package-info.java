@@ -1,4 +1,4 @@
-/** What the console shows of the last hour, in memory: leaders, heartbeats, nodes by state, handling times. */
+/** Keeps one hour of history in memory for the console: leaders, heartbeats, node counts and call latency. */
 @NullMarked
 package io.rollcall.server.console.history;
 

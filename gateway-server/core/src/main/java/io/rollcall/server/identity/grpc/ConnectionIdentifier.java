@@ -18,61 +18,66 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers a connection's identity when its handshake is over, and removes it when the connection is closed. A resumed
- * TLS session has no certificate and bypasses the trust manager; such a connection gets no identity, its calls are
- * refused, and it is closed. Runs on the event loop.
+ * Registers each connection and its client's identity after the TLS handshake, and unregisters the connection when it
+ * closes. A resumed TLS session carries no client certificate and bypasses the trust manager. A connection that uses
+ * such a session stays unauthenticated, so its calls are refused and the connection is closed. This filter runs on the
+ * event loop.
  */
 public final class ConnectionIdentifier extends ServerTransportFilter {
     private static final Attributes.Key<Connection> KEY = Attributes.Key.create("rollcall-connection");
 
     private final Authenticator authenticator;
-    private final Function<Attributes, Runnable> hangUps;
+    private final Function<Attributes, Runnable> disconnectors;
 
-    /** @param hangUps close the connection with these attributes once pending data is sent; never wait */
-    public ConnectionIdentifier(Authenticator authenticator, Function<Attributes, Runnable> hangUps) {
+    /**
+     * @param disconnectors a function that takes a connection's attributes and returns an action to close that
+     *     connection. The action does not block, and pending data is sent before the connection closes.
+     */
+    public ConnectionIdentifier(Authenticator authenticator, Function<Attributes, Runnable> disconnectors) {
         this.authenticator = authenticator;
-        this.hangUps = hangUps;
+        this.disconnectors = disconnectors;
     }
 
     /**
-     * Returns a connection's identity, with the token that was accepted on it last; only the address if it has no
-     * identity.
+     * Returns a connection's identity, including the most recently accepted token. For an unauthenticated connection,
+     * the result contains only the address.
      *
-     * @param connection attributes of a connection or of a call on it
+     * @param connection the attributes of a connection or of one of its calls
      */
     public static CallIdentity identityOf(Attributes connection) {
         Connection identified = connectionOf(connection);
         return identified == null ? CallIdentity.unknown(address(connection)) : identified.identity();
     }
 
-    /** Returns the connection; null: it has no identity. */
+    /** Returns the {@link Connection} stored in the given gRPC attributes, or null if the client is unauthenticated. */
     static @Nullable Connection connectionOf(Attributes connection) {
         return connection.get(KEY);
     }
 
     /**
-     * Returns if the credentials of a call that has waited are still valid.
+     * Checks that the credentials of a waiting call are still valid before the gateway retries that call. A call waits
+     * if its namespace temporarily has no owner (the gateway that handles the namespace's writes).
      *
-     * @param connection attributes of its connection or of the call
-     * @throws io.rollcall.server.failure.RefusedException otherwise
+     * @param connection the attributes of the call or of its connection
+     * @throws io.rollcall.server.error.RefusedException if the credentials are no longer valid
      */
-    public void requireStill(Attributes connection, CallIdentity identity) {
-        authenticator.requireStill(connectionOf(connection), identity);
+    public void requireStillValid(Attributes connection, CallIdentity identity) {
+        authenticator.requireStillValid(connectionOf(connection), identity);
     }
 
     @Override
     public Attributes transportReady(Attributes transport) {
-        Runnable hangUp = hangUps.apply(transport);
-        Connection connection =
-                authenticator.opened(chain(transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), address(transport), hangUp);
+        Runnable disconnect = disconnectors.apply(transport);
+        Connection connection = authenticator.opened(
+                chain(transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), address(transport), disconnect);
         if (connection == null) {
-            hangUp.run(); // a connection without identity is useless
+            disconnect.run(); // No call can succeed on an unauthenticated connection.
             return transport;
         }
         return transport.toBuilder().set(KEY, connection).build();
     }
 
-    /** @param transport null: it never became ready */
+    /** @param transport the connection's attributes, or null if the connection closed before its handshake completed */
     @Override
     public void transportTerminated(@Nullable Attributes transport) {
         Connection connection = transport == null ? null : connectionOf(transport);
@@ -85,7 +90,7 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
         return CallIdentity.address(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
-    /** Returns the client's certificates, not parsed yet; empty if it sent none. */
+    /** Returns a supplier of the client's unparsed certificates. The array is empty if the client sent none. */
     private static Supplier<X509Certificate[]> chain(@Nullable SSLSession session) {
         Certificate[] sent = sent(session);
         return () -> Arrays.stream(sent).map(ConnectionIdentifier::unparsed).toArray(X509Certificate[]::new);
@@ -99,12 +104,15 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
         }
     }
 
-    /** A copy: the session would keep what its own object has parsed for as long as the connection is open. */
+    /**
+     * Returns a temporary copy of the certificate. The copy is parsed only on first use. Using a copy saves memory,
+     * because the TLS session's own certificate object would keep its parsed data until the connection closes.
+     */
     private static X509Certificate unparsed(Certificate sent) {
         try {
             return new LazyX509Certificate(sent.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("what was just read can be written", e);
+            throw new IllegalStateException("cannot encode a certificate that was just received", e);
         }
     }
 }

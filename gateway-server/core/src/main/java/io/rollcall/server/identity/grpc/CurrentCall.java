@@ -5,9 +5,12 @@ import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.Caller.NodeCaller;
 
-/** The gRPC call that this thread is serving, and its caller. */
+/** Provides the identity of the gRPC call that the current thread is serving. */
 public final class CurrentCall {
-    /** Holds the identity of a call, set by {@link IdentityInterceptor} for inner layers. */
+    /**
+     * The context key for the call's identity. {@link IdentityInterceptor} sets the value, and later interceptors and
+     * services read it.
+     */
     public static final Context.Key<CallIdentity> KEY = Context.key("rollcall-call-identity");
 
     private CurrentCall() {}
@@ -15,38 +18,39 @@ public final class CurrentCall {
     /**
      * Returns the caller, its address and its credentials.
      *
-     * @throws IllegalStateException outside of a call that passed the {@link IdentityInterceptor}
+     * @throws IllegalStateException if the current thread is not serving a call that passed the
+     *     {@link IdentityInterceptor}
      */
     public static CallIdentity identity() {
         CallIdentity identity = KEY.get();
         if (identity == null) {
-            throw new IllegalStateException("no caller here: this runs outside of an identified call");
+            throw new IllegalStateException("the current thread is not serving an authenticated call");
         }
         return identity;
     }
 
     /**
-     * Returns the member that makes the call.
+     * Returns the calling node or operator.
      *
-     * @throws IllegalStateException as {@link #identity} does
+     * @throws IllegalStateException if there is no authenticated call, or its caller is not a node or an operator
      */
     public static Caller caller() {
         Caller caller = identity().caller();
         if (caller == null) {
-            throw new IllegalStateException("no member is calling here");
+            throw new IllegalStateException("internal error: this method requires a node or an operator as its caller");
         }
         return caller;
     }
 
     /**
-     * Returns the node that makes the call, in methods that the proto permits only to nodes.
+     * Returns the calling node. Use this only in methods that only nodes are permitted to call.
      *
-     * @throws IllegalStateException if it is an operator, which the access check should have refused
+     * @throws IllegalStateException if the caller is an operator, which the access check should have refused
      */
     public static NodeCaller node() {
         if (caller() instanceof NodeCaller node) {
             return node;
         }
-        throw new IllegalStateException("no node is calling here");
+        throw new IllegalStateException("internal error: an operator reached a method that only nodes may call");
     }
 }

@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.rollcall.server.failure.RefusalStatus;
+import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.identity.Authentication;
 import io.rollcall.server.identity.Authenticator;
 import io.rollcall.server.identity.Connection;
@@ -18,11 +18,12 @@ import io.rollcall.server.identity.RequiredCredentials;
 import java.util.function.Function;
 
 /**
- * Authenticates each call with the {@link Authenticator}, and stores the identity in {@link CurrentCall}. Refuses
- * invalid callers before the service sees the call, and checks again when the request is complete. Keeps streams
- * registered, so that they are ended when their credentials become invalid.
+ * Authenticates each call with the {@link Authenticator} and stores the identity in {@link CurrentCall}. Invalid
+ * callers are refused before the call reaches the service. The credentials of a unary call are checked again when its
+ * request is complete. Streams are registered so that they are closed when their credentials become invalid.
  *
- * <p>The call must support being closed from any thread while another sends.
+ * <p>The {@code ServerCall} passed to this interceptor must be thread-safe, because a revocation may close the call
+ * from one thread while another thread is sending on it.
  */
 public final class IdentityInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -31,7 +32,7 @@ public final class IdentityInterceptor implements ServerInterceptor {
     private final Authenticator authenticator;
     private final Function<MethodDescriptor<?, ?>, RequiredCredentials> requirements;
 
-    /** @param requirements what the calls of a method must bring */
+    /** @param requirements a function that returns the credentials required to call a given gRPC method */
     public IdentityInterceptor(
             Authenticator authenticator, Function<MethodDescriptor<?, ?>, RequiredCredentials> requirements) {
         this.authenticator = authenticator;
@@ -50,17 +51,22 @@ public final class IdentityInterceptor implements ServerInterceptor {
         Context identified = Context.current().withValue(CurrentCall.KEY, authentication.identity());
         ServerCall.Listener<Q> service = Contexts.interceptCall(identified, call, headers, next);
         return call.getMethodDescriptor().getType() == MethodType.UNARY
-                ? new Asked<>(service, authentication)
-                : new Streamed<>(
-                        service, authenticator.keep(authentication, required, why -> RefusalStatus.close(call, why)));
+                ? new UnaryListener<>(service, authentication)
+                : new StreamListener<>(
+                        service,
+                        authenticator.registerStream(
+                                authentication, required, refusal -> RefusalStatus.close(call, refusal)));
     }
 
-    /** Checks the credentials again when the request is complete, which may be an hour after the call began. */
-    private final class Asked<Q> extends ServerCall.Listener<Q> {
+    /**
+     * Checks the credentials of a unary call again once the client has finished sending the request. A client can delay
+     * the request, for example by an hour, and the credentials may expire or be revoked in the meantime.
+     */
+    private final class UnaryListener<Q> extends ServerCall.Listener<Q> {
         private final ServerCall.Listener<Q> service;
         private final Authentication authentication;
 
-        Asked(ServerCall.Listener<Q> service, Authentication authentication) {
+        UnaryListener(ServerCall.Listener<Q> service, Authentication authentication) {
             this.service = service;
             this.authentication = authentication;
         }
@@ -72,7 +78,7 @@ public final class IdentityInterceptor implements ServerInterceptor {
 
         @Override
         public void onHalfClose() {
-            authenticator.requireStill(authentication);
+            authenticator.requireStillValid(authentication);
             service.onHalfClose();
         }
 
@@ -92,29 +98,29 @@ public final class IdentityInterceptor implements ServerInterceptor {
         }
     }
 
-    /** Keeps the stream registered from the first callback to the last. */
-    private static final class Streamed<Q> extends SimpleForwardingServerCallListener<Q> {
+    /** Keeps a stream registered until its call completes or is canceled. */
+    private static final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final OpenStream stream;
 
-        Streamed(ServerCall.Listener<Q> service, OpenStream stream) {
+        StreamListener(ServerCall.Listener<Q> service, OpenStream stream) {
             super(service);
             this.stream = stream;
         }
 
         /**
-         * Drops the message if the stream was ended: a client that does not read the end may keep sending until it is
-         * disconnected.
+         * Drops the message if the gateway has aborted the stream. A client can ignore the error status and keep
+         * sending messages until its connection is closed.
          */
         @Override
         public void onMessage(Q message) {
-            if (!stream.isEnded()) {
+            if (!stream.isAborted()) {
                 super.onMessage(message);
             }
         }
 
         @Override
         public void onHalfClose() {
-            if (!stream.isEnded()) {
+            if (!stream.isAborted()) {
                 super.onHalfClose();
             }
         }

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.identity.CertificateRefusedException;
 import io.rollcall.server.identity.PeerTrust;
 import java.security.cert.X509Certificate;
@@ -18,8 +18,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Lets only gateways of this cluster call: those whose certificate is valid still, and that run by what the store says.
- * Checks each call and each message of a stream, so that a gateway which is withdrawn is shut out at once.
+ * Admits only calls from gateways of this gateway cluster. A peer must have a valid certificate and be registered as
+ * running in the shared store. Every call and every stream message is checked, so a revoked gateway loses access
+ * immediately.
  */
 public final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");
@@ -27,7 +28,7 @@ public final class PeerInterceptor extends ServerTransportFilter implements Serv
     private final PeerTrust trust;
     private final Predicate<String> isRunning;
 
-    /** @param isRunning whether a gateway with this SPIFFE ID runs */
+    /** @param isRunning tests whether a gateway with the given SPIFFE ID is running */
     public PeerInterceptor(PeerTrust trust, Predicate<String> isRunning) {
         this.trust = trust;
         this.isRunning = isRunning;
@@ -45,30 +46,32 @@ public final class PeerInterceptor extends ServerTransportFilter implements Serv
                             X509Certificate[].class);
             return transport.toBuilder().set(PEER, trust.identify(chain)).build();
         } catch (CertificateRefusedException | SSLPeerUnverifiedException e) {
-            return transport; // its calls are refused
+            return transport; // Without the attribute that identifies a peer gateway, all calls on this connection are
+            // refused.
         }
     }
 
-    private void require(Attributes connection) {
+    private void requireValidPeer(Attributes connection) {
         PeerTrust.Peer peer = connection.get(PEER);
         if (peer == null) {
-            throw Refusal.CERTIFICATE_REQUIRED.because("this port is for gateways of this cluster");
+            throw Refusal.CERTIFICATE_REQUIRED.because("the peer port accepts only gateways of this gateway cluster");
         }
-        peer.require();
+        peer.requireValid();
         if (!isRunning.test(peer.id())) {
-            throw Refusal.NOT_PERMITTED.because("no gateway with this certificate is on record in the shared store");
+            throw Refusal.NOT_PERMITTED.because(
+                    "the caller's certificate does not identify a running member of this gateway cluster");
         }
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        require(call.getAttributes());
+        requireValidPeer(call.getAttributes());
         ServerCall.Listener<Q> service = next.startCall(call, headers);
         return new SimpleForwardingServerCallListener<>(service) {
             @Override
             public void onMessage(Q message) {
-                require(call.getAttributes());
+                requireValidPeer(call.getAttributes());
                 super.onMessage(message);
             }
         };

@@ -1,4 +1,7 @@
-/** Authentication for gRPC: passes each connection and call to the Authenticator, and the identity to the services. */
+/**
+ * Authentication for gRPC. These classes authenticate connections and calls with the {@code Authenticator}, and make
+ * the caller's identity available to services.
+ */
 @NullMarked
 package io.rollcall.server.identity.grpc;
 

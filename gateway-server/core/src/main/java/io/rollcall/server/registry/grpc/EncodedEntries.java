@@ -5,12 +5,15 @@ import java.io.OutputStream;
 import java.util.Arrays;
 
 /**
- * Encoded fields, one after the other, as slices of arrays that other replies share. Not thread-safe; the arrays must
- * not change.
+ * A sequence of encoded protobuf fields, held as slices of byte arrays that are shared with other replies. The arrays
+ * must not be modified. Not thread-safe.
  */
 public final class EncodedEntries {
     private byte[][] arrays = new byte[4][];
-    /** Start and end of each slice. */
+    /**
+     * The offsets of the slices, in pairs: slice {@code i} starts at {@code bounds[2 * i]} and ends at
+     * {@code bounds[2 * i + 1]}.
+     */
     private int[] bounds = new int[8];
 
     private int slices;
@@ -29,7 +32,7 @@ public final class EncodedEntries {
         bytes += to - from;
     }
 
-    /** Returns the size of all slices. */
+    /** Returns the total size of all slices, in bytes. */
     public int size() {
         return bytes;
     }

@@ -12,7 +12,10 @@ import io.grpc.stub.ServerCalls.UnaryMethod;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A generated service, some of whose methods send {@link EncodedReply encoded replies} instead of messages. */
+/**
+ * Builds a variant of a generated gRPC service. In the variant, some methods send
+ * {@link EncodedReply pre-encoded replies} instead of protobuf message objects.
+ */
 public final class EncodedReplies {
     private final ServiceDescriptor service;
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new LinkedHashMap<>();
@@ -21,7 +24,10 @@ public final class EncodedReplies {
         this.service = service;
     }
 
-    /** Starts from the generated service; its handlers of the methods added here are not called. */
+    /**
+     * Returns a builder that contains all methods of the generated service. A handler that is set on the builder
+     * replaces the generated handler of that method.
+     */
     public static EncodedReplies of(ServerServiceDefinition generated) {
         EncodedReplies replies = new EncodedReplies(generated.getServiceDescriptor());
         generated
@@ -31,27 +37,30 @@ public final class EncodedReplies {
         return replies;
     }
 
-    /** Starts without any method: only those that are added are served. */
+    /**
+     * Returns a builder that initially contains no methods. The resulting service has only the methods for which a
+     * handler is set on the builder.
+     */
     public static EncodedReplies only(ServiceDescriptor service) {
         return new EncodedReplies(service);
     }
 
-    /** Answers a method that has one reply. */
+    /** Sets the handler of a unary method. */
     public <Q> EncodedReplies unary(MethodDescriptor<Q, ?> method, UnaryMethod<Q, EncodedReply> handler) {
-        return answer(method, ServerCalls.asyncUnaryCall(handler));
+        return addMethod(method, ServerCalls.asyncUnaryCall(handler));
     }
 
-    /** Answers a method whose replies are a stream. */
+    /** Sets the handler of a server-streaming method. */
     public <Q> EncodedReplies stream(MethodDescriptor<Q, ?> method, ServerStreamingMethod<Q, EncodedReply> handler) {
-        return answer(method, ServerCalls.asyncServerStreamingCall(handler));
+        return addMethod(method, ServerCalls.asyncServerStreamingCall(handler));
     }
 
-    /** Answers a method whose requests and replies are streams. */
+    /** Sets the handler of a bidirectional streaming method. */
     public <Q> EncodedReplies bidiStream(MethodDescriptor<Q, ?> method, BidiStreamingMethod<Q, EncodedReply> handler) {
-        return answer(method, ServerCalls.asyncBidiStreamingCall(handler));
+        return addMethod(method, ServerCalls.asyncBidiStreamingCall(handler));
     }
 
-    private <Q> EncodedReplies answer(MethodDescriptor<Q, ?> method, ServerCallHandler<Q, EncodedReply> handler) {
+    private <Q> EncodedReplies addMethod(MethodDescriptor<Q, ?> method, ServerCallHandler<Q, EncodedReply> handler) {
         MethodDescriptor<Q, EncodedReply> encoded = method.toBuilder(
                         method.getRequestMarshaller(), EncodedReply.MARSHALLER)
                 .build();
@@ -59,7 +68,7 @@ public final class EncodedReplies {
         return this;
     }
 
-    /** Returns the service, under the generated one's name and with its descriptors. */
+    /** Builds the service, with the same name and schema descriptor as the generated service. */
     public ServerServiceDefinition build() {
         ServiceDescriptor.Builder descriptor =
                 ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());

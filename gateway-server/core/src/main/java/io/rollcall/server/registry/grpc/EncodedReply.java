@@ -15,77 +15,82 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reply in its wire format: its small fields, then encoded entries, which other replies share.
+ * A gRPC reply that is already encoded as protobuf bytes. The node list comes last, so that its cached encoding can be
+ * shared with other replies. All other fields come first:
  *
  * <pre>
- *   GetNodesResponse     its other fields                              nodes nodes nodes …
- *   WatchNodesResponse   its other fields, snapshot: length, its others   nodes nodes nodes …
+ *   GetNodesResponse:     [other fields] [nodes…]
+ *   WatchNodesResponse:   [other fields] [tag and length of the snapshot] [other snapshot fields] [nodes…]
  * </pre>
  *
- * Fields may come in any order (Protocol Buffers encoding, "Field order"). Is sent once. Not thread-safe.
+ * Reordering the fields is valid because protobuf allows them to appear in any order (Protocol Buffers encoding, "Field
+ * order"). An instance can be sent only once. Not thread-safe.
  */
 public final class EncodedReply extends InputStream implements Drainable, KnownLength {
     private final byte[] head;
     private final EncodedEntries entries;
-    private int left;
-    /** What is left of a copy, once somebody reads instead of draining. */
+    private int remaining;
+    /**
+     * A stream over a byte array that holds a copy of the whole reply. Null until the reply is first read or drained.
+     */
     private @Nullable InputStream copy;
 
     private EncodedReply(byte[] head, EncodedEntries entries) {
         this.head = head;
         this.entries = entries;
-        this.left = head.length + entries.size();
+        this.remaining = head.length + entries.size();
     }
 
-    /** Returns the reply without any entries. */
+    /** Returns a reply without node entries. */
     public static EncodedReply of(MessageLite reply) {
         return of(reply, new EncodedEntries());
     }
 
     /**
-     * Returns a reply that has the entries itself.
+     * Returns a reply that consists of the fields of {@code otherFields}, followed by the encoded nodes. The nodes are
+     * fields of the reply message itself, not of a nested message.
      *
-     * @param others its other fields
+     * @param otherFields the reply message without its nodes
      */
-    public static EncodedReply of(MessageLite others, EncodedEntries entries) {
-        return new EncodedReply(others.toByteArray(), entries);
+    public static EncodedReply of(MessageLite otherFields, EncodedEntries entries) {
+        return new EncodedReply(otherFields.toByteArray(), entries);
     }
 
     /**
-     * Returns a reply with a message in which the entries are.
+     * Returns a reply in which the encoded node entries are fields of a nested message.
      *
-     * @param others the reply's other fields
-     * @param field the number of that message's field
-     * @param inner that message's other fields
+     * @param otherFields the reply's other fields
+     * @param field the field number of the nested message
+     * @param inner the nested message's other fields
      */
-    public static EncodedReply of(MessageLite others, int field, MessageLite inner, EncodedEntries entries) {
+    public static EncodedReply of(MessageLite otherFields, int field, MessageLite inner, EncodedEntries entries) {
         int length = inner.getSerializedSize() + entries.size();
         byte[] head = new byte
-                [others.getSerializedSize()
+                [otherFields.getSerializedSize()
                         + CodedOutputStream.computeTagSize(field)
                         + CodedOutputStream.computeUInt32SizeNoTag(length)
                         + inner.getSerializedSize()];
         CodedOutputStream out = CodedOutputStream.newInstance(head);
         try {
-            others.writeTo(out);
+            otherFields.writeTo(out);
             out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(length);
             inner.writeTo(out);
             out.checkNoSpaceLeft();
         } catch (IOException e) {
-            throw new UncheckedIOException("an array has no room", e);
+            throw new UncheckedIOException("internal error: the encoding buffer is too small", e);
         }
         return new EncodedReply(head, entries);
     }
 
-    /** Passes the bytes on to the transport. */
+    /** Hands the encoded bytes to the transport unchanged. */
     static final Marshaller<EncodedReply> MARSHALLER = new Marshaller<>() {
         @Override
         public InputStream stream(EncodedReply reply) {
             return reply;
         }
 
-        /** One of another gateway, which is passed on as it is. */
+        /** Wraps a reply from another gateway, so that the reply can be forwarded unchanged. */
         @Override
         public EncodedReply parse(InputStream stream) {
             try {
@@ -98,46 +103,50 @@ public final class EncodedReply extends InputStream implements Drainable, KnownL
 
     @Override
     public int available() {
-        return left;
+        return remaining;
     }
 
     @Override
     public int drainTo(OutputStream target) throws IOException {
-        int drained = left;
+        int drained = remaining;
         if (copy == null) {
             writeTo(target);
         } else {
             copy.transferTo(target);
         }
         copy = InputStream.nullInputStream();
-        left = 0;
+        remaining = 0;
         return drained;
     }
 
     @Override
     public int read() throws IOException {
         int next = copied().read();
-        left -= next < 0 ? 0 : 1;
+        remaining -= next < 0 ? 0 : 1;
         return next;
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-        int some = copied().read(into, offset, length);
-        left -= Math.max(0, some);
-        return some;
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+        int bytesRead = copied().read(buffer, offset, length);
+        remaining -= Math.max(0, bytesRead);
+        return bytesRead;
     }
 
-    /** Used by readers other than gRPC's server, which drains. */
+    /**
+     * Returns a stream over a contiguous copy of the reply, creating the copy on first use. Only the {@code read}
+     * methods need the copy. The gRPC server calls {@link #drainTo} instead, which writes the reply without making this
+     * copy.
+     */
     private InputStream copied() throws IOException {
-        InputStream present = copy;
-        if (present == null) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(left);
+        InputStream stream = copy;
+        if (stream == null) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream(remaining);
             writeTo(bytes);
-            present = new ByteArrayInputStream(bytes.toByteArray());
-            copy = present;
+            stream = new ByteArrayInputStream(bytes.toByteArray());
+            copy = stream;
         }
-        return present;
+        return stream;
     }
 
     private void writeTo(OutputStream target) throws IOException {

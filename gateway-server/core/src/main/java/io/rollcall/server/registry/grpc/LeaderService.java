@@ -1,18 +1,18 @@
 package io.rollcall.server.registry.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.failure.DeferredRefusal;
-import io.rollcall.server.failure.Replies;
+import io.rollcall.server.error.DeferredRefusal;
+import io.rollcall.server.error.Replies;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.AboveRate;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.v1.GetLeaderResponse;
@@ -20,7 +20,7 @@ import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Clock;
 
-/** Serves GetLeader and UpdateLeader. Thread-safe; the caller comes from the current gRPC context. */
+/** Implements GetLeader and UpdateLeader. The caller's identity comes from the current gRPC context. Thread-safe. */
 public final class LeaderService {
     private final Registry registry;
     private final LeaderClaims claims;
@@ -28,7 +28,7 @@ public final class LeaderService {
     private final ReplyEnvelope envelope;
     private final Clock clock;
 
-    /** @param claims keeps what each node reports */
+    /** @param claims records each node's most recent leader report */
     public LeaderService(Registry registry, LeaseKeeper leases, LeaderClaims claims, Clock clock) {
         this.registry = registry;
         this.claims = claims;
@@ -40,7 +40,7 @@ public final class LeaderService {
     public void getLeader(StreamObserver<GetLeaderResponse> reply) {
         NamespaceName namespace = CurrentCall.caller().namespace();
         NamespaceState state = registry.of(namespace).state();
-        GetLeaderResponse.Builder response = envelope.on(GetLeaderResponse.newBuilder(), state);
+        GetLeaderResponse.Builder response = envelope.stamp(GetLeaderResponse.newBuilder(), state);
         messages.conflict(state).ifPresent(response::setConflict);
         messages.leader(namespace, state)
                 .ifPresentOrElse(response::setLeader, () -> response.setMessage("no leader is known"));
@@ -52,16 +52,17 @@ public final class LeaderService {
         NodeId leader = NodeFields.nodeId("leader_id", request.getLeaderId());
         long term = request.hasTerm() ? NodeFields.atLeast("term", request.getTerm(), 1) : 0;
         ReportLeader report = new ReportLeader(caller.node(), request.getIncarnation(), leader, term, clock.instant());
-        Command<ReportLeader.Report> command = AboveRate.ifSo(DeferredRefusal.current(), report, answer -> false);
+        Command<ReportLeader.Report> command =
+                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), report, result -> false);
         NamespaceRegistry namespace = registry.of(caller.namespace());
-        Replies.send(reply, namespace.submit(CurrentCall.identity(), command), answer -> {
-            claims.answered(namespace, report, answer);
-            return updated(answer);
+        Replies.send(reply, namespace.submit(CurrentCall.identity(), command), result -> {
+            claims.recordReport(namespace, report, result);
+            return toResponse(result);
         });
     }
 
-    private UpdateLeaderResponse updated(ReportLeader.Report report) {
-        return envelope.on(UpdateLeaderResponse.newBuilder(), report.state())
+    private UpdateLeaderResponse toResponse(ReportLeader.Report report) {
+        return envelope.stamp(UpdateLeaderResponse.newBuilder(), report.state())
                 .setStatus(report.accepted() ? "updated" : "failed")
                 .setLeaderId(RegistryMessages.leaderId(report.state()))
                 .setMessage(report.message())

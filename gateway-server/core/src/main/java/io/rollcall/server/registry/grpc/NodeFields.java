@@ -2,8 +2,8 @@ package io.rollcall.server.registry.grpc;
 
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
@@ -15,43 +15,49 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Validates request fields before any other use. Refuses with {@link Refusal#BAD_FIELD}, naming the field and the
- * expected value; does not quote possibly hostile values.
+ * Validates request fields before they are used. An invalid field is refused with {@link Refusal#BAD_FIELD} and a
+ * message that names the field and the expected value. Messages never quote strings from the request, which may be
+ * malicious.
  */
 final class NodeFields {
-    static final int MOST_CAPABILITIES = 64;
-    static final int MOST_METADATA = 64;
-    static final int MOST_METADATA_BYTES = 16 << 10;
-    static final int LONGEST_WORD = 128;
-    static final int LONGEST_METADATA_VALUE = 1024;
-    static final int LONGEST_REASON = 512;
-    static final int LARGEST_PAGE = 10_000;
-    private static final int LARGEST_PORT = 65535;
+    static final int MAX_CAPABILITIES = 64;
+    static final int MAX_METADATA_ENTRIES = 64;
+    static final int MAX_METADATA_BYTES = 16 << 10;
+    static final int MAX_NAME_LENGTH = 128;
+    static final int MAX_METADATA_VALUE_LENGTH = 1024;
+    static final int MAX_REASON_LENGTH = 512;
+    static final int MAX_PAGE_SIZE = 10_000;
+    private static final int MAX_PORT = 65535;
 
     private NodeFields() {}
 
     static NodeId nodeId(String field, int value) {
         if (value < 1) {
-            throw bad(field + ": " + value + " (expected: " + NodeId.RANGE + ")");
+            throw invalid(field + ": " + value + " (expected: " + NodeId.RANGE + ")");
         }
         return NodeId.of(value);
     }
 
-    /** @param ipAddress stored in canonical form without brackets, in which others dial and compare it */
+    /**
+     * Validates the details with which a node registers.
+     *
+     * @param ipAddress the node's IP address or host name. The value is converted to canonical form without brackets,
+     *     because other nodes connect to this address and compare it with other addresses
+     */
     static NodeDetails details(String ipAddress, int port, List<String> capabilities, Map<String, String> metadata) {
         String host = host(ipAddress);
-        if (port < 1 || port > LARGEST_PORT) {
-            throw bad("port: " + port + " (expected: 1.." + LARGEST_PORT + ")");
+        if (port < 1 || port > MAX_PORT) {
+            throw invalid("port: " + port + " (expected: 1 to " + MAX_PORT + ")");
         }
-        atMost("capabilities", capabilities.size(), MOST_CAPABILITIES, "entries");
-        capabilities.forEach(word -> word("capabilities", word, 1, LONGEST_WORD));
-        atMost("metadata", metadata.size(), MOST_METADATA, "entries");
+        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        capabilities.forEach(capability -> checkText("capabilities", capability, 1, MAX_NAME_LENGTH));
+        atMost("metadata", metadata.size(), MAX_METADATA_ENTRIES, "entries");
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            word("metadata keys", entry.getKey(), 1, LONGEST_WORD);
-            word("metadata values", entry.getValue(), 0, LONGEST_METADATA_VALUE);
+            checkText("metadata keys", entry.getKey(), 1, MAX_NAME_LENGTH);
+            checkText("metadata values", entry.getValue(), 0, MAX_METADATA_VALUE_LENGTH);
         }
         NodeDetails details = new NodeDetails(host, port, capabilities, metadata);
-        atMost("metadata", details.metadataBytes(), MOST_METADATA_BYTES, "bytes in all");
+        atMost("metadata", details.metadataBytes(), MAX_METADATA_BYTES, "bytes in total");
         return details;
     }
 
@@ -59,60 +65,69 @@ final class NodeFields {
         try {
             return Host.canonical(ipAddress);
         } catch (BadAddressException e) {
-            throw bad("ip_address: (expected: " + e.expected() + ")");
-        }
-    }
-
-    /** Returns the query of a GetNodes request; status words as on the wire. */
-    static NodeQuery query(List<String> statusWords, List<String> capabilities, int exceptId) {
-        Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
-        for (String word : statusWords) {
-            statuses.add(NodeStatus.ofWord(word)
-                    .orElseThrow(() -> bad("statuses: (expected: any of " + NodeStatus.words() + ")")));
-        }
-        atMost("capabilities", capabilities.size(), MOST_CAPABILITIES, "entries");
-        return new NodeQuery(statuses, new HashSet<>(capabilities), (int) atLeast("requesting_node_id", exceptId, 0));
-    }
-
-    /** Returns the page size; 0 means all in one page. */
-    static int pageSize(int size) {
-        if (size < 0 || size > LARGEST_PAGE) {
-            throw bad("page_size: " + size + " (expected: 1.." + LARGEST_PAGE + ", or 0 for all)");
-        }
-        return size == 0 ? Integer.MAX_VALUE : size;
-    }
-
-    /** Validates an operator's reason. */
-    static String reason(String text) {
-        word("reason", text, 1, LONGEST_REASON);
-        return text;
-    }
-
-    static long atLeast(String field, long value, long least) {
-        if (value < least) {
-            throw bad(field + ": " + value + " (expected: " + least + " or more)");
-        }
-        return value;
-    }
-
-    private static void atMost(String field, int count, int most, String what) {
-        if (count > most) {
-            throw bad(field + ": " + count + " " + what + " (expected: at most " + most + ")");
-        }
-    }
-
-    private static void word(String field, String text, int least, int most) {
-        if (text.length() < least || text.length() > most) {
-            throw bad(field + ": " + text.length() + " characters (expected: " + least + ".." + most + ")");
-        }
-        if (text.codePoints().anyMatch(NodeFields::isInvisible)) {
-            throw bad(field + ": a character that cannot be seen (expected: no control or formatting characters)");
+            throw invalid("ip_address: invalid address (expected: " + e.expected() + ")");
         }
     }
 
     /**
-     * Returns whether this is a control, formatting (such as bidirectional override), unassigned or lone surrogate
-     * character.
+     * Validates the filters of a GetNodes request and converts them to a query. Each of {@code statusNames} must be a
+     * status string of the gRPC API.
+     */
+    static NodeQuery query(List<String> statusNames, List<String> capabilities, int exceptId) {
+        Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
+        for (String statusName : statusNames) {
+            statuses.add(NodeStatus.fromWireName(statusName)
+                    .orElseThrow(() ->
+                            invalid("statuses: unknown status (expected: any of " + NodeStatus.wireNames() + ")")));
+        }
+        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        return new NodeQuery(statuses, new HashSet<>(capabilities), (int) atLeast("requesting_node_id", exceptId, 0));
+    }
+
+    /**
+     * Validates and returns a page size. A size of 0 requests all nodes in one page and is converted to
+     * {@link Integer#MAX_VALUE}.
+     */
+    static int pageSize(int size) {
+        if (size < 0 || size > MAX_PAGE_SIZE) {
+            throw invalid("page_size: " + size + " (expected: 1 to " + MAX_PAGE_SIZE + ", or 0 for all nodes)");
+        }
+        return size == 0 ? Integer.MAX_VALUE : size;
+    }
+
+    /** Validates the reason that an operator gives for resetting a namespace's bootstrap state. */
+    static String reason(String text) {
+        checkText("reason", text, 1, MAX_REASON_LENGTH);
+        return text;
+    }
+
+    static long atLeast(String field, long value, long min) {
+        if (value < min) {
+            throw invalid(field + ": " + value + " (expected: " + min + " or more)");
+        }
+        return value;
+    }
+
+    private static void atMost(String field, int count, int max, String unit) {
+        if (count > max) {
+            throw invalid(field + ": " + count + " " + unit + " (expected: at most " + max + ")");
+        }
+    }
+
+    private static void checkText(String field, String text, int min, int max) {
+        if (text.length() < min || text.length() > max) {
+            throw invalid(field + ": " + text.length() + " characters (expected: " + min + " to " + max + ")");
+        }
+        if (text.codePoints().anyMatch(NodeFields::isInvisible)) {
+            throw invalid(
+                    field + ": contains a non-printable character (expected: no control or formatting characters)");
+        }
+    }
+
+    /**
+     * Returns whether the code point is not printable. That covers control characters, formatting characters such as
+     * bidirectional overrides, lone surrogates, private-use and unassigned code points, and line and paragraph
+     * separators.
      */
     private static boolean isInvisible(int codePoint) {
         return switch (Character.getType(codePoint)) {
@@ -127,7 +142,7 @@ final class NodeFields {
         };
     }
 
-    private static RefusedException bad(String message) {
+    private static RefusedException invalid(String message) {
         return Refusal.BAD_FIELD.because(message);
     }
 }

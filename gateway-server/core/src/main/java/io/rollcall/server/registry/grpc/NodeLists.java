@@ -9,8 +9,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes lists of nodes. The encoding of a leaf of the registry is kept with it, and shared by all replies until one of
- * its nodes changes or {@code last_seen} is older than {@link RegistryMessages#KEPT_NANOS}. Thread-safe.
+ * Encodes node lists as protobuf. The registry stores nodes in small groups ({@link NodeMap.Leaf}), and the encoding of
+ * each group is cached and shared by all replies. A cached encoding is updated when one of its nodes changes or when
+ * its {@code last_seen} values are older than {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
  */
 public final class NodeLists {
     private final RegistryMessages messages;
@@ -22,37 +23,42 @@ public final class NodeLists {
         this.nanos = nanos;
     }
 
-    /** Returns these nodes as entries of this field. */
-    EncodedEntries entries(int field, NamespaceName namespace, NodeQuery.Found found) {
+    /**
+     * Encodes the nodes of a query result as elements of a repeated protobuf field, whose field number is
+     * {@code field}.
+     */
+    EncodedEntries entries(int field, NamespaceName namespace, NodeQuery.Result result) {
         EncodedEntries entries = new EncodedEntries();
-        for (NodeQuery.Run run : found.runs()) {
+        for (NodeQuery.NodeRange run : result.ranges()) {
             encoded(namespace, run.leaf()).addTo(entries, field, run.first(), run.end());
         }
         return entries;
     }
 
     /**
-     * Some nodes of a namespace.
+     * One part of a node list that is sent in several messages.
      *
-     * @param entries of {@link EncodedLeaf#FIELD}
-     * @param lastId the highest id among them, or that which they follow
-     * @param isComplete whether no more follow
+     * @param entries the nodes, encoded with the field number {@link EncodedLeaf#FIELD}
+     * @param lastId the node id after which the next part starts; normally the highest id in this part
+     * @param isComplete whether this is the last part
      */
     public record Part(EncodedEntries entries, int lastId, boolean isComplete) {}
 
     /**
-     * Returns as many of the nodes above {@code after} as fit.
+     * Returns the next part of a node list. The part starts after the node id {@code after} and contains as many nodes
+     * as fit into {@code maxBytes}.
      *
-     * @param mostBytes the limit of their size; the first of them may exceed it if {@code mayBeEmpty} is false
-     * @param mayBeEmpty whether the part may hold no node though there are some
+     * @param maxBytes the size limit of the part, in bytes
+     * @param mayBeEmpty what to do if the first node already exceeds the limit: if true, return an empty part; if
+     *     false, include that node anyway
      */
-    public Part part(NamespaceName namespace, NodeMap nodes, int after, int mostBytes, boolean mayBeEmpty) {
+    public Part part(NamespaceName namespace, NodeMap nodes, int after, int maxBytes, boolean mayBeEmpty) {
         EncodedEntries entries = new EncodedEntries();
         int lastId = after;
         for (NodeMap.Leaf leaf : nodes.leavesAfter(after)) {
             EncodedLeaf encoded = encoded(namespace, leaf);
             int first = leaf.firstAfter(after);
-            int end = encoded.fitting(first, mostBytes - entries.size());
+            int end = encoded.endOfRangeWithin(first, maxBytes - entries.size());
             if (end == first && end < leaf.size() && entries.size() == 0 && !mayBeEmpty) {
                 end++;
             }
@@ -80,14 +86,16 @@ public final class NodeLists {
             }
         };
         long now = nanos.getAsLong();
-        return leaf.<EncodedLeaf>derived(before -> newest(leaf, before, now, source));
+        return leaf.<EncodedLeaf>derived(before -> upToDate(leaf, before, now, source));
     }
 
-    private static EncodedLeaf newest(
+    private static EncodedLeaf upToDate(
             NodeMap.Leaf leaf, @Nullable EncodedLeaf before, long now, EncodedLeaf.Source source) {
-        if (before == null || !before.isOf(leaf)) {
+        if (before == null || !before.encodes(leaf)) {
             return EncodedLeaf.of(leaf, before, now, source);
         }
-        return now - before.madeAtNanos() < RegistryMessages.KEPT_NANOS ? before : before.refreshed(now, source);
+        return now - before.createdAtNanos() < RegistryMessages.CACHE_TTL_NANOS
+                ? before
+                : before.refreshed(now, source);
     }
 }

@@ -1,15 +1,15 @@
 package io.rollcall.server.registry.grpc;
 
-import io.rollcall.server.failure.Refusal;
+import io.rollcall.server.error.Refusal;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 
 /**
- * The position of the next page.
+ * The position at which the next page of a GetNodes listing starts.
  *
- * @param lastId the last node of the previous page; 0: none
- * @param firstRevision the revision of the first page
+ * @param lastId the id of the last node on the previous page
+ * @param firstRevision the namespace's revision when the first page was read
  */
 record PageToken(int lastId, long firstRevision) {
     private static final int BYTES = Integer.BYTES + Long.BYTES;
@@ -20,7 +20,7 @@ record PageToken(int lastId, long firstRevision) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** @throws io.rollcall.server.failure.RefusedException if it was not made by {@link #encode} */
+    /** @throws io.rollcall.server.error.RefusedException if the text is not a token produced by {@link #encode} */
     static PageToken decode(String text) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
@@ -29,12 +29,13 @@ record PageToken(int lastId, long firstRevision) {
                 return token;
             }
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            throw bad();
+            throw invalidToken();
         }
-        throw bad();
+        throw invalidToken();
     }
 
-    private static RuntimeException bad() {
-        return Refusal.BAD_FIELD.because("page_token: (expected: the next_page_token of an earlier page)");
+    private static RuntimeException invalidToken() {
+        return Refusal.BAD_FIELD.because(
+                "page_token: invalid token (expected: the next_page_token of an earlier page)");
     }
 }

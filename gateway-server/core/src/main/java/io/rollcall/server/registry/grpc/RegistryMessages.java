@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the registry's state to protobuf messages. Thread-safe. */
 public final class RegistryMessages {
-    /** How long an encoding that contains {@code last_seen} is reused: half of what D3 permits. */
-    public static final long KEPT_NANOS = Duration.ofMillis(500).toNanos();
+    /**
+     * How long an encoded message that contains a node's {@code last_seen} time may be cached. Guarantee D3 allows
+     * {@code last_seen} to be up to one second out of date, and caching uses half of that allowance.
+     */
+    public static final long CACHE_TTL_NANOS = Duration.ofMillis(500).toNanos();
 
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final LeaseKeeper leases;
     private final Clock clock;
@@ -67,24 +70,27 @@ public final class RegistryMessages {
     public BootstrapState bootstrap(Bootstrap bootstrap) {
         return BootstrapState.newBuilder()
                 .setEpoch(bootstrap.epoch())
-                .setFounderId(idOf(bootstrap.founder()))
+                .setBootstrapNodeId(idOf(bootstrap.bootstrapNode()))
                 .setConfirmed(bootstrap.confirmed())
                 .build();
     }
 
-    /** Converts one change of the history; a node appears as it was then, but with the current last-seen time. */
+    /**
+     * Converts a change to the message that watchers receive. A changed node is described as it was at the change's
+     * revision, except that its last-seen time is the current one.
+     */
     public WatchChange change(NamespaceName namespace, Change change) {
         WatchChange.Builder message = WatchChange.newBuilder().setRevision(change.revision());
         if (change instanceof Change.NodeChanged changed) {
             message.setNode(node(namespace, changed.node()));
-        } else if (change instanceof Change.NodeGone gone) {
-            message.setGone(gone.node().value());
+        } else if (change instanceof Change.NodeRemoved removal) {
+            message.setRemovedNodeId(removal.node().value());
         } else if (change instanceof Change.LeaderChanged changed) {
             message.setLeader(leader(changed.leader()));
         } else if (change instanceof Change.BootstrapChanged changed) {
             message.setBootstrap(bootstrap(changed.bootstrap()));
         } else {
-            throw new IllegalStateException("the wire has no word for " + change);
+            throw new IllegalStateException("no protobuf mapping for change " + change);
         }
         return message.build();
     }
@@ -93,17 +99,20 @@ public final class RegistryMessages {
         return session == null ? 0 : session.node().value();
     }
 
-    /** Converts a node, with the current last-seen time. */
+    /** Converts a node to its protobuf message, including the node's current last-seen time. */
     public NodeInfo node(NamespaceName namespace, Node node) {
         return fields(node).setLastSeen(lastSeen(namespace, node)).build();
     }
 
-    /** Converts the fields that change only when the entry changes. */
+    /**
+     * Converts a node to its protobuf message without the last-seen time, so the result can be cached until the node
+     * changes.
+     */
     static NodeInfo withoutLastSeen(Node node) {
         return fields(node).build();
     }
 
-    /** Returns the current last-seen time of the node, in seconds since the epoch. */
+    /** Returns the current last-seen time of the node, in seconds since the Unix epoch. */
     double lastSeen(NamespaceName namespace, Node node) {
         return seconds(leases.lastSeen(namespace, node, clock.instant()));
     }
@@ -114,7 +123,7 @@ public final class RegistryMessages {
                 .setIpAddress(node.details().host())
                 .setPort(node.details().port())
                 .addAllCapabilities(node.details().capabilities())
-                .setStatus(node.status().word())
+                .setStatus(node.status().wireName())
                 .setJoinTimestamp(seconds(node.joinedAt()))
                 .putAllMetadata(node.details().metadata())
                 .setIncarnation(node.session().incarnation().number())
@@ -122,6 +131,6 @@ public final class RegistryMessages {
     }
 
     private static double seconds(Instant instant) {
-        return instant.getEpochSecond() + instant.getNano() / NANOS;
+        return instant.getEpochSecond() + instant.getNano() / NANOS_PER_SECOND;
     }
 }

@@ -4,21 +4,21 @@ import io.grpc.stub.StreamObserver;
 import io.rollcall.server.admission.ReadCost;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.failure.DeferredRefusal;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.Replies;
+import io.rollcall.server.error.DeferredRefusal;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.Replies;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.quota.NamespaceQuotas;
-import io.rollcall.server.registry.AboveRate;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LeaseKeeper;
-import io.rollcall.server.registry.LostBranches;
+import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
+import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
@@ -44,22 +44,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves RegisterNode, RemoveNode, GetNodes, GetStats and ResetBootstrap. Thread-safe; the caller comes from the
- * current gRPC context.
+ * Implements RegisterNode, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's identity comes from the
+ * current gRPC context. Thread-safe.
  */
 public final class RegistryService {
     private static final Logger log = LoggerFactory.getLogger(RegistryService.class);
-    private static final double MILLIS = 1e3;
+    private static final double MILLIS_PER_SECOND = 1e3;
 
-    /** The most nodes examined on the event loop: 10 µs of its time, or 1 ms if all their entries have changed. */
-    static final int SHORT_LIST = 1_024;
+    /**
+     * Lists of up to this many nodes are built on the event loop. Building such a list takes about 10 µs if the encoded
+     * nodes are cached, or 1 ms if not.
+     */
+    static final int MAX_INLINE_NODES = 1_024;
 
     private final Registry registry;
     private final LeaseKeeper leases;
     private final Settings settings;
     private final NamespaceQuotas quotas;
-    private final LostBranches lost;
-    private final Executor longLists;
+    private final LostBranchDetector lostBranches;
+    private final Executor listExecutor;
     private final RegistryMessages messages;
     private final NodeLists lists;
     private final ReplyEnvelope envelope;
@@ -67,7 +70,8 @@ public final class RegistryService {
     private final Instant startedAt;
 
     /**
-     * @param longLists builds long lists, since the registry's writer and the event loops are shared
+     * @param listExecutor the executor that builds replies with node lists, to keep that work off the writer thread and
+     *     the event loops, which all tenants share
      * @param nanos the monotonic clock
      */
     public RegistryService(
@@ -75,16 +79,16 @@ public final class RegistryService {
             LeaseKeeper leases,
             Settings settings,
             NamespaceQuotas quotas,
-            LostBranches lost,
-            Executor longLists,
+            LostBranchDetector lostBranches,
+            Executor listExecutor,
             Clock clock,
             LongSupplier nanos) {
         this.registry = registry;
         this.leases = leases;
         this.settings = settings;
         this.quotas = quotas;
-        this.lost = lost;
-        this.longLists = longLists;
+        this.lostBranches = lostBranches;
+        this.listExecutor = listExecutor;
         this.messages = new RegistryMessages(leases, clock);
         this.lists = new NodeLists(messages, nanos);
         this.envelope = new ReplyEnvelope(registry.id());
@@ -102,46 +106,51 @@ public final class RegistryService {
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;
-        Command<RegisterNode.Registration> command = AboveRate.ifSo(
+        Command<RegisterNode.Registration> command = RateLimitedCommand.wrapIfLimited(
                 DeferredRefusal.current(),
                 new RegisterNode(
                         id, details, request.getIncarnation(), memberOfEpoch, quotas.of(namespace), clock.instant()),
-                RegisterNode.Registration::isSameAgain);
+                RegisterNode.Registration::isIncarnationOnly);
         CompletableFuture<RegisterNode.Registration> registered = registry.of(namespace)
                 .submit(CurrentCall.identity(), command)
-                // A repeated registration may change nothing, but it is a sign of life.
-                .thenCompose(registration -> leases.beat(namespace, id, request.getIncarnation())
-                        .thenApply(counts -> requireLive(registration, counts)));
+                // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
+                .thenCompose(registration -> leases.renew(namespace, id, request.getIncarnation())
+                        .thenApply(isLeaseValid -> requireLive(registration, isLeaseValid)));
         ReadCost cost = ReadCost.current();
-        Function<RegisterNode.Registration, EncodedReply> message =
-                registration -> registered(namespace, registration, limit, cost);
-        if (registered.isDone() && isShort(registry.of(namespace).state())) {
-            Replies.send(reply, registered, message);
-        } else { // on the writer, or long
-            Replies.send(reply, registered, message, longLists);
+        Function<RegisterNode.Registration, EncodedReply> toReply =
+                registration -> registrationReply(namespace, registration, limit, cost);
+        if (registered.isDone() && isSmall(registry.of(namespace).state())) {
+            Replies.send(reply, registered, toReply);
+        } else {
+            // Build the reply on the executor, so that encoding the node list does not block the registry's writer
+            // thread or the event loop.
+            Replies.send(reply, registered, toReply, listExecutor);
         }
     }
 
-    /** Refuses a repeated registration whose session has expired, been replaced or been removed meanwhile. */
-    private static RegisterNode.Registration requireLive(RegisterNode.Registration registration, boolean counts) {
-        if (!counts && !registration.isNew()) {
+    /**
+     * Refuses a repeated registration if the node's session expired, was replaced or was removed while the call was in
+     * progress.
+     */
+    private static RegisterNode.Registration requireLive(RegisterNode.Registration registration, boolean isLeaseValid) {
+        if (!isLeaseValid && !registration.isNew()) {
             throw Refusal.SESSION_ENDED.because(
-                    "incarnation: ended meanwhile (expected: a fresh one for a new registration session)");
+                    "incarnation: this session ended during the call; register with a new incarnation");
         }
         return registration;
     }
 
-    private EncodedReply registered(
+    private EncodedReply registrationReply(
             NamespaceName namespace, RegisterNode.Registration registration, long limit, ReadCost cost) {
         NamespaceState state = registration.state();
         int id = registration.node().id().value();
-        NodeQuery.Found others = NodeQuery.liveExcept(id).find(state, 0, limit);
-        cost.lookedAt(others.lookedAt());
-        RegisterNodeResponse.Builder response = envelope.on(RegisterNodeResponse.newBuilder(), state)
+        NodeQuery.Result others = NodeQuery.liveExcept(id).find(state, 0, limit);
+        cost.chargeNodes(others.examined());
+        RegisterNodeResponse.Builder response = envelope.stamp(RegisterNodeResponse.newBuilder(), state)
                 .setStatus(registration.isNew() ? "registered" : "updated")
                 .setNodeId(id)
-                .setIsBootstrap(registration.isFounder())
-                .setMessage(registration.isFounder() ? "found the cluster" : "join the cluster")
+                .setIsBootstrap(registration.isBootstrapNode())
+                .setMessage(registration.isBootstrapNode() ? "bootstrap the cluster" : "join the cluster")
                 .setHeartbeatIntervalMs(settings.get(Setting.HEARTBEAT_INTERVAL).toMillis())
                 .setNodeTimeoutMs(settings.get(Setting.NODE_TIMEOUT).toMillis());
         messages.leader(namespace, state).ifPresent(response::setLeader);
@@ -157,14 +166,18 @@ public final class RegistryService {
         Replies.send(
                 reply,
                 registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
-                removal -> removed(id, removal));
+                removal -> removalReply(id, removal));
     }
 
-    private RemoveNodeResponse removed(NodeId id, RemoveNode.Removal removal) {
-        return envelope.on(RemoveNodeResponse.newBuilder(), removal.state())
+    private RemoveNodeResponse removalReply(NodeId id, RemoveNode.Removal removal) {
+        return envelope.stamp(RemoveNodeResponse.newBuilder(), removal.state())
                 .setStatus(removal.found() ? "removed" : "not_found")
                 .setNodeId(id.value())
-                .setMessage(removal.found() ? "" : "node " + id + ": not registered in this session")
+                .setMessage(
+                        removal.found()
+                                ? ""
+                                : "node " + id
+                                        + " is not registered, or is registered with a different incarnation than the one in the request")
                 .build();
     }
 
@@ -177,36 +190,39 @@ public final class RegistryService {
         Optional<PageToken> from = request.getPageToken().isEmpty()
                 ? Optional.empty()
                 : Optional.of(PageToken.decode(request.getPageToken()));
-        boolean knowsThis = request.getKnownRegistryId().equals(registry.id());
-        long seen = Math.max(
-                knowsThis ? request.getKnownRevision() : 0,
+        boolean isSameRegistry = request.getKnownRegistryId().equals(registry.id());
+        long minRevision = Math.max(
+                isSameRegistry ? request.getKnownRevision() : 0,
                 from.map(PageToken::firstRevision).orElse(0L));
         ReadCost cost = ReadCost.current();
-        CompletableFuture<NamespaceState> present = registry.of(namespace).stateFrom(seen);
-        Function<NamespaceState, EncodedReply> message = state -> {
-            boolean isOurs = knowsThis
-                    && lost.isOurs(namespace, state, request.getKnownBranch(), request.getKnownRevision(), caller);
-            return isOurs && request.getKnownRevision() == state.revision()
+        CompletableFuture<NamespaceState> stateFuture = registry.of(namespace).stateAtLeast(minRevision);
+        Function<NamespaceState, EncodedReply> toReply = state -> {
+            boolean isInHistory = isSameRegistry
+                    && lostBranches.isInHistory(
+                            namespace, state, request.getKnownBranch(), request.getKnownRevision(), caller);
+            return isInHistory && request.getKnownRevision() == state.revision()
                     ? unchanged(state)
                     : page(namespace, query, state, from, pageSize, cost);
         };
-        boolean isQuick = present.isDone()
-                && (isShort(present.join()) || present.join().revision() == request.getKnownRevision());
-        if (isQuick) {
-            Replies.send(reply, message.apply(present.join()));
-        } else { // on the writer's thread, or it may take long on this event loop
-            Replies.send(reply, present, message, longLists);
+        boolean canReplyInline = stateFuture.isDone()
+                && (isSmall(stateFuture.join()) || stateFuture.join().revision() == request.getKnownRevision());
+        if (canReplyInline) {
+            Replies.send(reply, toReply.apply(stateFuture.join()));
+        } else {
+            // Build the reply on the executor, so that encoding the node list does not block the registry's writer
+            // thread or the event loop.
+            Replies.send(reply, stateFuture, toReply, listExecutor);
         }
     }
 
     private EncodedReply unchanged(NamespaceState state) {
-        return EncodedReply.of(envelope.on(GetNodesResponse.newBuilder(), state)
+        return EncodedReply.of(envelope.stamp(GetNodesResponse.newBuilder(), state)
                 .setUnchanged(true)
                 .build());
     }
 
-    private static boolean isShort(NamespaceState state) {
-        return state.nodes().size() <= SHORT_LIST;
+    private static boolean isSmall(NamespaceState state) {
+        return state.nodes().size() <= MAX_INLINE_NODES;
     }
 
     private EncodedReply page(
@@ -216,10 +232,10 @@ public final class RegistryService {
             Optional<PageToken> from,
             int pageSize,
             ReadCost cost) {
-        GetNodesResponse.Builder response = envelope.on(GetNodesResponse.newBuilder(), state);
-        NodeQuery.Found found = query.find(state, from.map(PageToken::lastId).orElse(0), pageSize);
-        cost.lookedAt(found.lookedAt());
-        if (found.isCut()) {
+        GetNodesResponse.Builder response = envelope.stamp(GetNodesResponse.newBuilder(), state);
+        NodeQuery.Result found = query.find(state, from.map(PageToken::lastId).orElse(0), pageSize);
+        cost.chargeNodes(found.examined());
+        if (found.hasMore()) {
             long first = from.map(PageToken::firstRevision).orElse(state.revision());
             response.setNextPageToken(new PageToken(found.lastId(), first).encode());
         }
@@ -233,11 +249,11 @@ public final class RegistryService {
         ResetBootstrap command = new ResetBootstrap(request.getForce(), epoch, reason, clock.instant());
         Replies.send(reply, registry.of(caller.namespace()).submit(CurrentCall.identity(), command), state -> {
             log.warn(
-                    "{} reset the bootstrap, now epoch {}: {}",
+                    "{} reset the namespace's bootstrap state, which started epoch {} (reason given: {})",
                     caller,
                     state.bootstrap().epoch(),
                     reason);
-            return envelope.on(ResetBootstrapResponse.newBuilder(), state).build();
+            return envelope.stamp(ResetBootstrapResponse.newBuilder(), state).build();
         });
     }
 
@@ -245,14 +261,14 @@ public final class RegistryService {
         NamespaceState state = registry.of(CurrentCall.caller().namespace()).state();
         Replies.send(
                 reply,
-                envelope.on(GetStatsResponse.newBuilder(), state)
+                envelope.stamp(GetStatsResponse.newBuilder(), state)
                         .setTotalNodes(state.nodes().size())
                         .setActiveNodes(state.liveCount())
                         .setSuspectedNodes(state.suspected())
                         .setFailedNodes(state.failed())
                         .setLeaderId(RegistryMessages.leaderId(state))
                         .setBootstrapInitiated(state.bootstrap().isInitiated())
-                        .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS)
+                        .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND)
                         .build());
     }
 }

@@ -9,23 +9,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the common fields of every reply: the registry and the state that it describes.
+ * Sets the fields that all replies have in common. These fields identify the registry and the version of its state that
+ * the reply describes.
  *
  * <pre>
- *   revision, epoch, registry_id, branch   in every reply and watch message
- *   registry_version                       in older replies: the revision, held at 2147483647 once it outgrows it
- *   term                                   where the leader matters: the term on record; 0: none
+ *   revision, epoch, registry_id, branch   in every reply and watch message (the branch identifies a line of history)
+ *   registry_version                       in legacy replies: the revision, capped at 2147483647
+ *   term                                   in replies that involve the leader: the current term, or 0 if there is none
  * </pre>
  *
- * They are set by name, since generated builders share no type: any of these fields that a reply has is set. Any
- * thread.
+ * The generated protobuf builders have no common interface for these fields, so this class looks the fields up by name
+ * in each message's descriptor. Thread-safe.
  */
 public final class ReplyEnvelope {
     private static final Map<Descriptor, Fields> FIELDS = new ConcurrentHashMap<>();
 
     private final String registryId;
 
-    /** @param registryId of the registry that all replies describe */
+    /** @param registryId the id of the registry that all replies describe */
     public ReplyEnvelope(String registryId) {
         this.registryId = registryId;
     }
@@ -58,11 +59,11 @@ public final class ReplyEnvelope {
     }
 
     /**
-     * Sets the fields of a reply to describe this state.
+     * Sets the common fields of a reply from the given state.
      *
-     * @throws IllegalStateException if it is not a reply: a common field is missing
+     * @throws IllegalStateException if the message type lacks a field that every reply must have
      */
-    public <B extends Message.Builder> B on(B reply, NamespaceState state) {
+    public <B extends Message.Builder> B stamp(B reply, NamespaceState state) {
         Fields fields = fields(reply);
         if (fields.registryVersion() != null) {
             reply.setField(fields.registryVersion(), (int) Math.min(Integer.MAX_VALUE, state.revision()));
@@ -70,11 +71,14 @@ public final class ReplyEnvelope {
         if (fields.term() != null) {
             reply.setField(fields.term(), state.leader().term());
         }
-        return at(reply, state.revision(), state.bootstrap().epoch(), state.branch());
+        return stampRevision(reply, state.revision(), state.bootstrap().epoch(), state.branch());
     }
 
-    /** Sets the fields of a message for a revision that may be older than the current state. */
-    public <B extends Message.Builder> B at(B message, long revision, long epoch, long branch) {
+    /**
+     * Sets the registry id, revision, epoch and branch of a message. The revision may be older than the namespace's
+     * current revision.
+     */
+    public <B extends Message.Builder> B stampRevision(B message, long revision, long epoch, long branch) {
         Fields fields = fields(message);
         message.setField(fields.revision(), revision)
                 .setField(fields.epoch(), epoch)

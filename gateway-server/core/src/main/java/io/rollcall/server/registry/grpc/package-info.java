@@ -1,4 +1,4 @@
-/** The registry's gRPC methods, their request fields, and their reply messages. */
+/** The registry's gRPC methods, including request validation and reply encoding. */
 @NullMarked
 package io.rollcall.server.registry.grpc;
 

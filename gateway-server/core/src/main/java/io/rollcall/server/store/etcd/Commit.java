@@ -17,12 +17,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last commit in a namespace, as stored: the state apart from its nodes, and what has changed.
+ * The stored form of a namespace's latest commit: the namespace's state without its nodes, and the log entries of the
+ * commit.
  *
- * @param nodes how many there are, to detect a lost one
- * @param ended of how many nodes the ended sessions are known
- * @param entries the latest log entries, up to the revision
- * @param format the {@link StoredFormat} of this commit and of the nodes that it wrote; null: the first
+ * @param nodes the number of nodes, used to detect that a node's key is missing from etcd
+ * @param ended the number of nodes that have at least one ended session
+ * @param entries the latest log entries, ending at {@code revision}
+ * @param format the {@link StoredFormat} of this record and of the node records in the same commit; null means
+ *     format 1
  */
 record Commit(
         long revision,
@@ -35,7 +37,10 @@ record Commit(
         @Nullable Integer format) {
     private static final Row<Commit> ROW = new Row<>("commit", Commit.class);
 
-    /** @param entries the latest log entries up to the state; may be empty */
+    /**
+     * @param entries the namespace's latest log entries, which may be empty. The last entry must have the same revision
+     *     as {@code after}.
+     */
     static ByteString write(NamespaceName namespace, NamespaceState after, List<LogEntry> entries, int format)
             throws IOException {
         Commit commit = new Commit(
@@ -47,13 +52,13 @@ record Commit(
                 after.branches().oldestFirst(),
                 entries.stream().map(LogEntryBody::of).toList(),
                 format == StoredFormat.FIRST ? null : format);
-        return Sealed.write(ROW, namespace.value(), 0, commit);
+        return ChecksummedValue.write(ROW, namespace.value(), 0, commit);
     }
 
-    /** @throws IOException if it is damaged, or of a later version */
+    /** @throws IOException if the value is corrupt or was written in a newer format */
     static Commit read(NamespaceName namespace, ByteString value) throws IOException {
-        Commit commit = Sealed.read(ROW, namespace.value(), 0, value);
-        StoredFormat.requireKnown(Objects.requireNonNullElse(commit.format, StoredFormat.FIRST));
+        Commit commit = ChecksummedValue.read(ROW, namespace.value(), 0, value);
+        StoredFormat.requireSupported(Objects.requireNonNullElse(commit.format, StoredFormat.FIRST));
         return commit;
     }
 
@@ -61,21 +66,31 @@ record Commit(
         return revision - entries.size() + 1;
     }
 
-    /** Returns the branch on which it was committed. */
+    /**
+     * Returns the number of this commit's history branch (comparable to a PostgreSQL timeline), or 0 if there is none.
+     */
     long branch() {
         return branches.isEmpty() ? 0 : branches.get(branches.size() - 1).number();
     }
 
-    /** Returns the branch of a revision; 0: it has not been yet, or its branch is no longer known. */
-    long branchOf(long past) {
+    /**
+     * Returns the number of the history branch to which a revision belongs. Returns 0 if the revision is later than
+     * this commit, or if the revision's branch is no longer retained.
+     */
+    long branchOf(long pastRevision) {
         long branch = 0;
-        for (Branches.Branch one : branches) {
-            branch = one.first() <= past && past <= revision ? one.number() : branch;
+        for (Branches.Branch candidate : branches) {
+            branch = candidate.first() <= pastRevision && pastRevision <= revision ? candidate.number() : branch;
         }
         return branch;
     }
 
-    /** @param current the nodes of a later state, which the entries share where they have not changed since */
+    /**
+     * Returns the log entries of this commit.
+     *
+     * @param current the namespace's current nodes. If an entry's node has not changed since the commit, the entry
+     *     reuses the instance from this map to save memory.
+     */
     List<LogEntry> entries(NodeMap current) throws IOException {
         List<LogEntry> all = new ArrayList<>(entries.size());
         for (LogEntryBody entry : entries) {

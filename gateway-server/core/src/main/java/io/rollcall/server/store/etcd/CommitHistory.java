@@ -6,7 +6,7 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.store.HeldEntries;
+import io.rollcall.server.store.RetainedEntries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,129 +22,151 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the latest log entries of all namespaces: the earlier values of the commits' keys, which etcd keeps until they are
- * compacted. Used once, by one thread; reports arrive on another one.
+ * Reads the latest change log entries of all namespaces from etcd. Each namespace has a "commit key" that is
+ * overwritten by every commit. The entries are therefore read from earlier versions of that key, which etcd retains
+ * until compaction. Each instance is used once, by one thread; watch events arrive on another thread.
  */
 final class CommitHistory implements Etcd.Listener {
-    /** How many revisions of etcd are read: what is older is of no use to most watchers that resume. */
-    private static final long MOST = 50_000;
+    /**
+     * The maximum number of past etcd revisions to read. The history is needed so that clients can resume their
+     * watches, and few clients lag by more revisions than this.
+     */
+    private static final long MAX_REVISIONS = 50_000;
 
-    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(20);
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(20);
 
     private final EtcdKeys keys;
     private final Map<NamespaceName, NamespaceState> states;
-    /** The revisions of etcd at which the keys were made: values from before are of a registry that was deleted. */
-    private final Map<ByteString, Long> made = new HashMap<>();
+    /**
+     * The etcd create revision of each commit key. An old value with a different create revision was written by a
+     * registry that has since been deleted, and is ignored.
+     */
+    private final Map<ByteString, Long> createRevisions = new HashMap<>();
 
     private final Map<NamespaceName, Deque<LogEntry>> entries = new HashMap<>();
-    private final Map<NamespaceName, HeldEntries> limits = new HashMap<>();
-    private final BlockingQueue<List<Event>> reported = new LinkedBlockingQueue<>();
-    /** Where to begin anew, since what was before is compacted. */
-    private volatile long again;
+    private final Map<NamespaceName, RetainedEntries> limits = new HashMap<>();
+    private final BlockingQueue<List<Event>> eventQueue = new LinkedBlockingQueue<>();
+    /**
+     * The revision from which the watch must be restarted, or 0 if no restart is needed. This field is set when etcd
+     * reports that the requested revisions have been compacted.
+     */
+    private volatile long restartRevision;
 
     private CommitHistory(EtcdKeys keys, List<KeyValue> commits, Map<NamespaceName, NamespaceState> states) {
         this.keys = keys;
         this.states = states;
-        commits.forEach(value -> made.put(value.getKey(), value.getCreateRevision()));
+        commits.forEach(value -> createRevisions.put(value.getKey(), value.getCreateRevision()));
     }
 
     /**
-     * @param watched the commits' keys with their present values, among others
-     * @param states that the values lead to
-     * @return the entries of each namespace, the oldest first, up to its state; nothing where they do not lead there
+     * Reads the recent log entries of each namespace from etcd.
+     *
+     * @param watched the current values of the keys that gateways watch, which include the commit keys
+     * @param states the current state of each namespace
+     * @return each namespace's log entries, oldest first. A namespace is omitted if the last entry found does not have
+     *     the namespace's current revision.
      */
     static Map<NamespaceName, List<LogEntry>> read(
             Etcd etcd, EtcdKeys keys, List<KeyValue> watched, Map<NamespaceName, NamespaceState> states)
             throws IOException {
         List<KeyValue> commits = watched.stream()
-                .filter(value -> keys.committed(value.getKey()).isPresent())
+                .filter(value -> keys.commitNamespace(value.getKey()).isPresent())
                 .toList();
         long last = commits.stream().mapToLong(KeyValue::getModRevision).max().orElse(0);
-        long from = Math.max(EtcdHistory.deletedTo(keys, watched) + 1, last - MOST);
+        long from = Math.max(EtcdCompactor.compactedRevision(keys, watched) + 1, last - MAX_REVISIONS);
         while (from <= last) {
             CommitHistory history = new CommitHistory(keys, commits, states);
-            Set<ByteString> due = new HashSet<>();
-            commits.stream().filter(value -> value.getModRevision() == last).forEach(value -> due.add(value.getKey()));
-            Etcd.Watching watching = etcd.watch(keys.commits(), from, history);
+            Set<ByteString> pendingKeys = new HashSet<>();
+            commits.stream()
+                    .filter(value -> value.getModRevision() == last)
+                    .forEach(value -> pendingKeys.add(value.getKey()));
+            Etcd.WatchHandle watch = etcd.watch(keys.commits(), from, history);
             try {
-                if (history.takeUntil(due, last)) {
-                    return history.complete();
+                if (history.consumeUntil(pendingKeys, last)) {
+                    return history.completeHistories();
                 }
             } finally {
-                watching.close();
+                watch.close();
             }
-            from = history.again;
+            from = history.restartRevision;
         }
         return Map.of();
     }
 
     @Override
     public void changed(List<Event> events) {
-        reported.add(events);
+        eventQueue.add(events);
     }
 
     @Override
     public void compacted(long revision) {
-        again = revision;
-        reported.add(List.of());
+        restartRevision = revision;
+        eventQueue.add(List.of());
     }
 
     @Override
-    public void wentBack(long revision) {
-        compacted(Long.MAX_VALUE); // there is no history then
+    public void rolledBack(long revision) {
+        // After a rollback, etcd's history is unusable. Set the restart revision higher than any real revision, so that
+        // read() gives up and returns no entries.
+        compacted(Long.MAX_VALUE);
     }
 
-    /** @return whether the last commits were reported; otherwise to begin {@link #again} */
-    private boolean takeUntil(Set<ByteString> due, long last) throws IOException {
+    /**
+     * Applies watch events until every key in {@code pendingKeys} has reached the etcd revision {@code last}.
+     *
+     * @return true if all of those events arrived, or false if the watch must be restarted at {@link #restartRevision}
+     */
+    private boolean consumeUntil(Set<ByteString> pendingKeys, long last) throws IOException {
         try {
-            while (!due.isEmpty()) {
-                List<Event> events = reported.poll(LONGEST_SILENCE.toSeconds(), TimeUnit.SECONDS);
+            while (!pendingKeys.isEmpty()) {
+                List<Event> events = eventQueue.poll(EVENT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 if (events == null) {
-                    throw new IOException("etcd does not report what was committed; see whether its members are well");
+                    throw new IOException(
+                            "timed out while reading the commit history from etcd; check the health of the etcd members");
                 }
-                if (again > 0) {
+                if (restartRevision > 0) {
                     return false;
                 }
                 for (Event event : events) {
-                    take(event.getKv(), last);
+                    apply(event.getKv(), last);
                     if (event.getKv().getModRevision() >= last) {
-                        due.remove(event.getKv().getKey());
+                        pendingKeys.remove(event.getKv().getKey());
                     }
                 }
             }
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the history was read", e);
+            throw new IOException("interrupted while reading the commit history", e);
         }
     }
 
-    private void take(KeyValue value, long last) throws IOException {
-        NamespaceName namespace = keys.committed(value.getKey()).orElseThrow();
+    private void apply(KeyValue value, long last) throws IOException {
+        NamespaceName namespace = keys.commitNamespace(value.getKey()).orElseThrow();
         NamespaceState state = states.get(namespace);
-        boolean isOfRegistry = made.getOrDefault(value.getKey(), 0L) == value.getCreateRevision();
-        if (state == null || !isOfRegistry || value.getModRevision() > last) {
+        boolean isCurrentRegistry = createRevisions.getOrDefault(value.getKey(), 0L) == value.getCreateRevision();
+        if (state == null || !isCurrentRegistry || value.getModRevision() > last) {
             return;
         }
-        Deque<LogEntry> held = entries.computeIfAbsent(namespace, name -> new ArrayDeque<>());
-        HeldEntries kept = limits.computeIfAbsent(namespace, name -> new HeldEntries());
+        Deque<LogEntry> retained = entries.computeIfAbsent(namespace, name -> new ArrayDeque<>());
+        RetainedEntries retention = limits.computeIfAbsent(namespace, name -> new RetainedEntries());
         for (LogEntry entry : Commit.read(namespace, value.getValue()).entries(state.nodes())) {
-            if (held.isEmpty() || entry.revision() == held.getLast().revision() + 1) {
-                held.addLast(entry);
-                long first = kept.add(List.of(entry), LogEntry::heldBytes);
-                while (held.getFirst().revision() < first) {
-                    held.removeFirst();
+            if (retained.isEmpty() || entry.revision() == retained.getLast().revision() + 1) {
+                retained.addLast(entry);
+                long first = retention.add(List.of(entry), LogEntry::estimatedBytes);
+                while (retained.getFirst().revision() < first) {
+                    retained.removeFirst();
                 }
             }
         }
     }
 
-    private Map<NamespaceName, List<LogEntry>> complete() {
+    private Map<NamespaceName, List<LogEntry>> completeHistories() {
         Map<NamespaceName, List<LogEntry>> complete = new HashMap<>();
-        entries.forEach((name, held) -> {
+        entries.forEach((name, retained) -> {
             NamespaceState state = states.get(name);
-            if (state != null && !held.isEmpty() && held.getLast().revision() == state.revision()) {
-                complete.put(name, new ArrayList<>(held));
+            if (state != null && !retained.isEmpty() && retained.getLast().revision() == state.revision()) {
+                complete.put(name, new ArrayList<>(retained));
             }
         });
         return complete;

@@ -8,49 +8,56 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import java.util.List;
 
-/** What the gateway asks of etcd. Each call is one attempt and takes a few seconds at most. Thread-safe. */
+/**
+ * The etcd operations that the gateway uses. Each call makes one attempt and times out after a few seconds.
+ * Thread-safe.
+ */
 public interface Etcd extends AutoCloseable {
-    /** Reads keys, as the majority of the members knows them. */
+    /** Reads keys with a linearizable read. */
     RangeResponse range(RangeRequest request) throws EtcdException;
 
     TxnResponse txn(TxnRequest request) throws EtcdException;
 
-    /** Deletes what was replaced before a revision. */
+    /** Compacts the key history, discarding values that were superseded before the given revision. */
     void compact(long revision) throws EtcdException;
 
-    /** Returns a new lease, whose keys are deleted unless it is kept alive. */
+    /** Grants a lease with the given TTL and returns the lease's id. When the lease expires, its keys are deleted. */
     long grant(long seconds) throws EtcdException;
 
-    /** Keeps a lease alive. Returns the seconds that it runs from now on; 0 or less: it is gone. */
+    /** Sends a keepalive for a lease. Returns the new TTL in seconds, or 0 or less if the lease no longer exists. */
     long keepAlive(long lease) throws EtcdException;
 
-    /** Ends a lease, and deletes its keys. */
+    /** Revokes a lease, which deletes its keys. */
     void revoke(long lease) throws EtcdException;
 
     /**
-     * Reports all changes of the keys with a prefix, in etcd's order, without a gap. Goes on by itself when a member fails.
+     * Watches all keys with a prefix. Events are delivered in revision order and without gaps. If the etcd member that
+     * serves the watch fails, the watch resumes automatically on another member.
      *
-     * @param from the first revision to report
-     * @return ends the reports
+     * @param from the first revision to deliver
+     * @return a handle; closing the handle cancels the watch
      */
-    Watching watch(ByteString prefix, long from, Listener listener);
+    WatchHandle watch(ByteString prefix, long from, Listener listener);
 
-    /** A watch that goes on until it is closed. */
-    interface Watching extends AutoCloseable {
+    /** A handle to a watch, which runs until the handle is closed. */
+    interface WatchHandle extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** Receives what a watch reports, one call at a time. May wait. */
+    /** Receives the events of a watch. Calls are serialized and may block. */
     interface Listener {
-        /** @param events in the order of revisions; a change may be reported twice */
+        /** @param events the events in revision order; an event may be delivered twice */
         void changed(List<Event> events);
 
-        /** The watch has ended: the changes before a revision are not there any more. */
+        /** Called when the watch has stopped because the events before the given revision were compacted. */
         void compacted(long revision);
 
-        /** The watch has ended: etcd is at an earlier revision than it was, as after a restore. */
-        void wentBack(long revision);
+        /**
+         * Called when the watch has stopped because etcd was rolled back to the given revision, for example by a
+         * restore.
+         */
+        void rolledBack(long revision);
     }
 
     @Override

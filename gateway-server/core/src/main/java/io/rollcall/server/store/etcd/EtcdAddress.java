@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How to reach etcd.
+ * The endpoints and credentials for connecting to etcd.
  *
- * @param members where its members serve clients
- * @param ca the file with the CA of their certificates, PEM; empty: without TLS
- * @param certificate the file with this gateway's certificate for etcd, PEM; empty: it has none
- * @param key the file with its private key, PEM (PKCS#8)
- * @param login the file with {@code user:password}; empty: the certificate's name is the user, or there are no users
+ * @param members the client endpoints of the etcd members
+ * @param ca the PEM file with the CA certificate that is used to verify the etcd members, or empty to connect without
+ *     TLS
+ * @param certificate the PEM file with this gateway's client certificate for etcd, or empty if there is none
+ * @param key the PEM file with the client certificate's private key (PKCS#8)
+ * @param login the file that contains {@code user:password}. This component is empty if etcd identifies the user by the
+ *     client certificate, or if etcd does not require authentication.
  */
 public record EtcdAddress(
         List<HostPort> members,

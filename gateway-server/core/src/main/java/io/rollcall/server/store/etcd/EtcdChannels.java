@@ -12,31 +12,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connection to one member of etcd at a time, and to the next one when that fails. Thread-safe. */
+/** Holds a connection to one etcd member at a time, and fails over to the next member. Thread-safe. */
 final class EtcdChannels implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EtcdChannels.class);
 
-    /** Beyond gRPC's own 4 MiB: pages of rows, and transactions that change many. */
-    private static final int LARGEST_MESSAGE = 1 << 30;
+    /** The maximum size of a response. gRPC's default of 4 MiB is too small for large range reads and transactions. */
+    private static final int MAX_MESSAGE_BYTES = 1 << 30;
 
     private final EtcdAddress address;
     private int member;
     private @Nullable ManagedChannel open;
-    private boolean isOver;
+    private boolean isClosed;
 
     EtcdChannels(EtcdAddress address) {
         this.address = address;
     }
 
     /**
-     * Returns the present connection. Certificates are read anew with each, so that renewed ones are used.
+     * Returns the current connection. Certificates are reloaded for each new connection, so that renewed certificates
+     * take effect.
      *
-     * @throws EtcdException if the files cannot be read
+     * @throws EtcdException if the certificate or key files cannot be read
      */
-    synchronized ManagedChannel present() throws EtcdException {
+    synchronized ManagedChannel current() throws EtcdException {
         ManagedChannel channel = open;
         if (channel == null) {
-            if (isOver) {
+            if (isClosed) {
                 throw new EtcdException("the gateway is shutting down", true, new IllegalStateException());
             }
             channel = connect(address.members().get(member));
@@ -45,10 +46,10 @@ final class EtcdChannels implements AutoCloseable {
         return channel;
     }
 
-    private ManagedChannel connect(HostPort to) throws EtcdException {
+    private ManagedChannel connect(HostPort endpoint) throws EtcdException {
         try {
-            return Grpc.newChannelBuilder(to.toString(), credentials())
-                    .maxInboundMessageSize(LARGEST_MESSAGE)
+            return Grpc.newChannelBuilder(endpoint.toString(), credentials())
+                    .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                     .build();
         } catch (IOException | IllegalArgumentException e) {
             throw new EtcdException(
@@ -70,19 +71,19 @@ final class EtcdChannels implements AutoCloseable {
         return tls.build();
     }
 
-    /** Uses the next member from now on, unless somebody else has already left this one. */
-    synchronized void leave(ManagedChannel failed) {
+    /** Switches to the next etcd member, unless another thread has already replaced the {@code failed} connection. */
+    synchronized void failOver(ManagedChannel failed) {
         if (open == failed) {
             open = null;
             member = (member + 1) % address.members().size();
-            log.debug("etcd: the next member is {}", address.members().get(member));
-            failed.shutdown(); // calls of others on it may still succeed
+            log.debug("failing over to etcd member {}", address.members().get(member));
+            failed.shutdown(); // lets other threads' in-flight calls finish
         }
     }
 
     @Override
     public synchronized void close() {
-        isOver = true;
+        isClosed = true;
         ManagedChannel last = open;
         if (last != null) {
             last.shutdownNow();

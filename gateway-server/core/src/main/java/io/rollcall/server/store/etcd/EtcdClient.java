@@ -40,17 +40,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls etcd over gRPC. Repeats nothing but reads: whether a transaction may be sent again only its sender knows.
- * Thread-safe.
+ * A gRPC client for etcd. It retries reads but not transactions, because only the caller knows whether a transaction is
+ * safe to resend. Thread-safe.
  */
 public final class EtcdClient implements Etcd {
-    private static final Duration CALL = Duration.ofSeconds(2);
-    private static final Duration READ = Duration.ofSeconds(10);
-    private static final int READS = 3;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    private static final int READ_ATTEMPTS = 3;
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** With these etcd says that it has not done what was asked. */
-    private static final Set<Status.Code> CERTAIN = EnumSet.of(
+    /** The status codes with which etcd indicates that a request definitely had no effect. */
+    private static final Set<Status.Code> DEFINITE_FAILURES = EnumSet.of(
             Status.Code.INVALID_ARGUMENT,
             Status.Code.FAILED_PRECONDITION,
             Status.Code.RESOURCE_EXHAUSTED,
@@ -60,8 +60,11 @@ public final class EtcdClient implements Etcd {
             Status.Code.NOT_FOUND,
             Status.Code.UNIMPLEMENTED);
 
-    /** The token has ended, or etcd's users have changed since ("revision of auth store is old"). */
-    private static final Set<Status.Code> DOUBTS_TOKEN =
+    /**
+     * The status codes after which the auth token is discarded. etcd returns them when the token has expired, or when
+     * etcd's user accounts have changed since the token was issued ("revision of auth store is old").
+     */
+    private static final Set<Status.Code> STALE_TOKEN_CODES =
             EnumSet.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
 
     private final EtcdAddress address;
@@ -82,9 +85,9 @@ public final class EtcdClient implements Etcd {
     public RangeResponse range(RangeRequest request) throws EtcdException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return call(KVGrpc.getRangeMethod(), request, READ);
+                return call(KVGrpc.getRangeMethod(), request, READ_TIMEOUT);
             } catch (EtcdException e) {
-                if (e.isCertain() || attempt == READS) {
+                if (e.isDefinite() || attempt == READ_ATTEMPTS) {
                     throw e;
                 }
             }
@@ -93,7 +96,7 @@ public final class EtcdClient implements Etcd {
 
     @Override
     public TxnResponse txn(TxnRequest request) throws EtcdException {
-        return call(KVGrpc.getTxnMethod(), request, CALL);
+        return call(KVGrpc.getTxnMethod(), request, CALL_TIMEOUT);
     }
 
     @Override
@@ -101,7 +104,7 @@ public final class EtcdClient implements Etcd {
         call(
                 KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder().setRevision(revision).build(),
-                READ);
+                READ_TIMEOUT);
     }
 
     @Override
@@ -109,26 +112,26 @@ public final class EtcdClient implements Etcd {
         return call(
                         LeaseGrpc.getLeaseGrantMethod(),
                         LeaseGrantRequest.newBuilder().setTTL(seconds).build(),
-                        CALL)
+                        CALL_TIMEOUT)
                 .getID();
     }
 
-    /** One message on a stream of its own: there is one every few seconds. */
+    /** Opens a new stream for each keepalive, which is cheap enough because keepalives are seconds apart. */
     @Override
     public long keepAlive(long lease) throws EtcdException {
-        ManagedChannel member = channels.present();
+        ManagedChannel member = channels.current();
         try {
             return ClientCalls.blockingServerStreamingCall(
                             authenticated(member),
                             LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
                                     .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                                     .build(),
-                            CallOptions.DEFAULT.withDeadlineAfter(CALL.toMillis(), TimeUnit.MILLISECONDS),
+                            CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
                             LeaseKeepAliveRequest.newBuilder().setID(lease).build())
                     .next()
                     .getTTL();
         } catch (StatusRuntimeException e) {
-            throw failed(member, e);
+            throw handleFailure(member, e);
         }
     }
 
@@ -138,35 +141,35 @@ public final class EtcdClient implements Etcd {
             call(
                     LeaseGrpc.getLeaseRevokeMethod(),
                     LeaseRevokeRequest.newBuilder().setID(lease).build(),
-                    CALL);
+                    CALL_TIMEOUT);
         } catch (EtcdException e) {
             if (!(e.getCause() instanceof StatusRuntimeException status)
                     || status.getStatus().getCode() != Status.Code.NOT_FOUND) {
-                throw e; // otherwise it had ended
+                throw e; // only NOT_FOUND is ignored: the lease has already expired
             }
         }
     }
 
-    /** Returns how many members etcd has. */
+    /** Returns the number of members in the etcd cluster. */
     public int members() throws EtcdException {
-        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), CALL)
+        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), CALL_TIMEOUT)
                 .getMembersCount();
     }
 
-    /** Returns the version and size of the member that is asked at the moment. */
+    /** Returns the version and database size of the currently connected member. */
     public StatusResponse status() throws EtcdException {
-        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), CALL);
+        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), CALL_TIMEOUT);
     }
 
     @Override
-    public Watching watch(ByteString prefix, long from, Listener listener) {
+    public WatchHandle watch(ByteString prefix, long from, Listener listener) {
         EtcdWatch watch = new EtcdWatch(this, prefix, from, listener, watches);
-        watch.begin();
+        watch.start();
         return watch;
     }
 
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration deadline) throws EtcdException {
-        ManagedChannel member = channels.present();
+        ManagedChannel member = channels.current();
         try {
             return ClientCalls.blockingUnaryCall(
                     authenticated(member),
@@ -174,32 +177,32 @@ public final class EtcdClient implements Etcd {
                     CallOptions.DEFAULT.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS),
                     request);
         } catch (StatusRuntimeException e) {
-            throw failed(member, e);
+            throw handleFailure(member, e);
         }
     }
 
-    /** Returns the present member, for a watch. */
+    /** Returns the connection to the current member, for use by a watch. */
     ManagedChannel member() throws EtcdException {
-        return channels.present();
+        return channels.current();
     }
 
-    /** Has everybody use another member than this one, which does not answer. */
-    void leave(ManagedChannel member) {
-        channels.leave(member);
+    /** Switches this client from an unresponsive etcd member to the next member. */
+    void failOver(ManagedChannel member) {
+        channels.failOver(member);
     }
 
-    /** Adds this gateway's token, if etcd asks for a password. */
+    /** Attaches this gateway's auth token to the channel if password authentication is configured. */
     Channel authenticated(ManagedChannel member) throws EtcdException {
         if (address.login().isEmpty()) {
             return member;
         }
-        String present = token;
-        if (present == null) {
-            present = logIn(member, address.login().get());
-            token = present;
+        String currentToken = token;
+        if (currentToken == null) {
+            currentToken = logIn(member, address.login().get());
+            token = currentToken;
         }
         Metadata headers = new Metadata();
-        headers.put(TOKEN, present);
+        headers.put(TOKEN, currentToken);
         return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
@@ -207,36 +210,36 @@ public final class EtcdClient implements Etcd {
         try {
             String[] parts = Files.readString(login).strip().split(":", 2);
             if (parts.length < 2) {
-                throw new IOException(login + " has no user:password");
+                throw new IOException(login + " does not contain credentials in the form \"user:password\"");
             }
             return ClientCalls.blockingUnaryCall(
                             member,
                             AuthGrpc.getAuthenticateMethod(),
-                            CallOptions.DEFAULT.withDeadlineAfter(CALL.toMillis(), TimeUnit.MILLISECONDS),
+                            CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
                             AuthenticateRequest.newBuilder()
                                     .setName(parts[0])
                                     .setPassword(parts[1])
                                     .build())
                     .getToken();
         } catch (StatusRuntimeException e) {
-            throw failed(member, e);
+            throw handleFailure(member, e);
         } catch (IOException e) {
             throw new EtcdException("etcd-login cannot be read (" + e.getMessage() + ")", true, e);
         }
     }
 
-    private EtcdException failed(ManagedChannel member, StatusRuntimeException e) {
+    private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {
         Status status = e.getStatus();
-        boolean isCertain = CERTAIN.contains(status.getCode());
-        if (DOUBTS_TOKEN.contains(status.getCode())) {
-            token = null; // the next call asks for another
+        boolean isDefinite = DEFINITE_FAILURES.contains(status.getCode());
+        if (STALE_TOKEN_CODES.contains(status.getCode())) {
+            token = null; // the next call authenticates again
         }
-        if (!isCertain) {
-            channels.leave(member);
+        if (!isDefinite) {
+            channels.failOver(member);
         }
         return new EtcdException(
                 "etcd: " + status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription()),
-                isCertain,
+                isDefinite,
                 e);
     }
 

@@ -17,22 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the console's records in etcd, so that one sign-in opens every gateway's console, and a block or a quota holds on
- * all of them. Thread-safe.
+ * Stores the console's records, such as sign-in sessions, blocked certificates and quotas, in etcd, so that the records
+ * apply on every gateway. Thread-safe.
  */
 public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EtcdConsoleStore.class);
     private static final Row<String> ROW = new Row<>("console", String.class);
 
-    /** A write is repeated: it leaves the same value. */
+    /** The maximum number of attempts per write. Retrying is safe, because the writes are idempotent. */
     private static final int ATTEMPTS = 3;
 
     private final Etcd etcd;
     private final EtcdKeys keys;
-    private final List<Followed> followed = new ArrayList<>();
-    private volatile boolean isOver;
+    private final List<WatchedRecords> watched = new ArrayList<>();
+    private volatile boolean isClosed;
 
-    /** @param prefix of all its keys; ends with a slash */
+    /** @param prefix the prefix of all keys; must end with a slash */
     public EtcdConsoleStore(Etcd etcd, String prefix) {
         this.etcd = etcd;
         this.keys = new EtcdKeys(prefix);
@@ -40,25 +40,25 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
 
     @Override
     public Map<String, String> all(Kind kind, Listener listener) throws IOException {
-        Followed records = new Followed(kind, listener);
-        Map<String, String> found = records.read();
-        synchronized (followed) {
-            followed.add(records);
+        WatchedRecords records = new WatchedRecords(kind, listener);
+        Map<String, String> initial = records.read();
+        synchronized (watched) {
+            watched.add(records);
         }
         records.watch();
-        return found;
+        return initial;
     }
 
-    /** The records of one kind, as this gateway knows them. Reports come one at a time. */
-    private final class Followed implements Etcd.Listener {
+    /** This gateway's copy of the records of one kind, kept up to date by a watch. Watch callbacks are serialized. */
+    private final class WatchedRecords implements Etcd.Listener {
         private final ByteString prefix;
         private final String kind;
         private final Listener listener;
-        private Map<String, String> known = Map.of();
-        private long next;
-        private volatile Etcd.@Nullable Watching watching;
+        private Map<String, String> cache = Map.of();
+        private long nextRevision;
+        private volatile Etcd.@Nullable WatchHandle watchHandle;
 
-        Followed(Kind kind, Listener listener) {
+        WatchedRecords(Kind kind, Listener listener) {
             this.prefix = keys.console(kind.name());
             this.kind = kind.name();
             this.listener = listener;
@@ -66,13 +66,13 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
 
         Map<String, String> read() throws IOException {
             Map<String, String> records = new HashMap<>();
-            next = Snapshot.forEach(etcd, prefix, 0, value -> records.put(name(value), json(value))) + 1;
-            known = new HashMap<>(records);
+            nextRevision = Snapshot.forEach(etcd, prefix, 0, value -> records.put(name(value), json(value))) + 1;
+            cache = new HashMap<>(records);
             return records;
         }
 
         void watch() {
-            watching = etcd.watch(prefix, next, this);
+            watchHandle = etcd.watch(prefix, nextRevision, this);
         }
 
         private String name(KeyValue value) {
@@ -80,7 +80,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         }
 
         private String json(KeyValue value) throws IOException {
-            return Sealed.read(ROW, kind + "/" + name(value), 0, value.getValue());
+            return ChecksummedValue.read(ROW, kind + "/" + name(value), 0, value.getValue());
         }
 
         @Override
@@ -90,32 +90,32 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                 try {
                     report(key, event.getType() == Event.EventType.PUT ? json(event.getKv()) : null);
                 } catch (IOException e) {
-                    log.error("a record of the console in etcd cannot be read: {} {}", kind, key, e);
+                    log.error("cannot read the console record of kind {} with key {} from etcd", kind, key, e);
                 }
             }
         }
 
         private void report(String key, @Nullable String json) {
             if (json == null) {
-                known.remove(key);
+                cache.remove(key);
             } else {
-                known.put(key, json);
+                cache.put(key, json);
             }
             listener.changed(key, json);
         }
 
-        /** Reports how what is there now differs from what was known. */
+        /** Reloads the records and notifies the listener of each difference from the cached copy. */
         @Override
         public void compacted(long revision) {
-            Map<String, String> before = known;
-            while (!isOver) {
+            Map<String, String> before = cache;
+            while (!isClosed) {
                 try {
                     reportDifference(before, read());
                     watch();
                     return;
                 } catch (IOException e) {
-                    log.warn("the console's records in etcd cannot be read; it is tried again", e);
-                    Pauses.second();
+                    log.warn("cannot read the console records from etcd; retrying", e);
+                    RetryDelay.sleepOneSecond();
                 }
             }
         }
@@ -130,14 +130,14 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         }
 
         @Override
-        public void wentBack(long revision) {
+        public void rolledBack(long revision) {
             compacted(revision);
         }
     }
 
     @Override
     public void put(Kind kind, String key, String json) throws IOException {
-        write(Requests.put(key(kind, key), Sealed.write(ROW, kind.name() + "/" + key, 0, json), 0));
+        write(Requests.put(key(kind, key), ChecksummedValue.write(ROW, kind.name() + "/" + key, 0, json), 0));
     }
 
     @Override
@@ -156,7 +156,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                 etcd.txn(request);
                 return;
             } catch (EtcdException e) {
-                if (e.isCertain() || attempt == ATTEMPTS) {
+                if (e.isDefinite() || attempt == ATTEMPTS) {
                     throw e;
                 }
             }
@@ -165,12 +165,12 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
 
     @Override
     public void close() {
-        isOver = true;
-        synchronized (followed) {
-            for (Followed records : followed) {
-                Etcd.Watching watching = records.watching;
-                if (watching != null) {
-                    watching.close();
+        isClosed = true;
+        synchronized (watched) {
+            for (WatchedRecords records : watched) {
+                Etcd.WatchHandle watchHandle = records.watchHandle;
+                if (watchHandle != null) {
+                    watchHandle.close();
                 }
             }
         }

@@ -2,23 +2,23 @@ package io.rollcall.server.store.etcd;
 
 import java.io.IOException;
 
-/** A call to etcd that failed. */
+/** Thrown when a call to etcd fails. */
 public final class EtcdException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final boolean isCertain;
+    private final boolean isDefinite;
 
     /**
-     * @param message a sentence for the operator
-     * @param isCertain whether the call had no effect for certain; otherwise nobody knows
+     * @param message a description for the operator
+     * @param isDefinite true if the call definitely had no effect, or false if its outcome is unknown
      */
-    public EtcdException(String message, boolean isCertain, Throwable cause) {
+    public EtcdException(String message, boolean isDefinite, Throwable cause) {
         super(message, cause);
-        this.isCertain = isCertain;
+        this.isDefinite = isDefinite;
     }
 
-    /** Returns whether the call had no effect for certain. */
-    public boolean isCertain() {
-        return isCertain;
+    /** Returns true if the call definitely had no effect, or false if its outcome is unknown. */
+    public boolean isDefinite() {
+        return isDefinite;
     }
 }

@@ -7,23 +7,24 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Where things are in etcd:
+ * The key layout in etcd. All keys start with the prefix, which is omitted here. Numbers in keys are hexadecimal.
  *
  * <pre>
- *   PREFIX w/meta           the registry's id
- *          w/format         in which format it is written; missing: the first
- *          w/slot/2a        who decides for the namespaces of slot 42; deleted when its lease ends
- *          w/gateway/ID     a gateway that runs; deleted when its lease ends
- *          w/ns/alpha       the last commit: revision, leader, founder, and its log entries
- *          w/compacted      up to which revision the history was deleted
- *          r/alpha/0000002a   node 42, and how its sessions ended
- *          c/ACCOUNT/anna   a record of the console
+ *   w/meta            the registry id
+ *   w/format          the storage format; format 1 if the key is missing
+ *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
+ *   w/gateway/ID      a running gateway; attached to its lease
+ *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
+ *   w/compacted       the revision up to which etcd was compacted
+ *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
+ *   c/ACCOUNT/anna    a record of the admin console, here the account "anna"
  * </pre>
  *
- * All gateways watch {@code w/}, where each commit is one change for each namespace. Its earlier values, which etcd keeps
- * until they are compacted, are the history.
+ * All gateways watch the keys under {@code w/}. The node keys ({@code r/…}) are not watched, so a commit produces only
+ * one watch event per namespace. The earlier versions of a commit key ({@code w/ns/…}) form the namespace's history,
+ * which etcd retains until compaction.
  *
- * @param prefix ends with a slash
+ * @param prefix the prefix of all keys; must end with a slash
  */
 record EtcdKeys(String prefix) {
     private static final String SLOTS = "w/slot/";
@@ -53,7 +54,7 @@ record EtcdKeys(String prefix) {
         return key(SLOTS + HexFormat.of().toHexDigits((byte) number));
     }
 
-    /** Returns the number of a key of {@link #slots}. */
+    /** Extracts the slot number from a key that starts with the {@link #slots} prefix. */
     int slotNumber(ByteString key) {
         return HexFormat.fromHexDigits(key.toStringUtf8().substring(prefix.length() + SLOTS.length()));
     }
@@ -66,7 +67,7 @@ record EtcdKeys(String prefix) {
         return key("w/gateway/" + id);
     }
 
-    /** Returns the id of a key of {@link #gateways}. */
+    /** Extracts the gateway id from a key that starts with the {@link #gateways} prefix. */
     String gatewayId(ByteString key) {
         return key.substring(gateways().size()).toStringUtf8();
     }
@@ -83,8 +84,8 @@ record EtcdKeys(String prefix) {
         return key(COMMITS + namespace);
     }
 
-    /** Returns the namespace of a key of {@link #commits}; empty: it is another key. */
-    Optional<NamespaceName> committed(ByteString key) {
+    /** Extracts the namespace from a key that starts with the {@link #commits} prefix. Returns empty for other keys. */
+    Optional<NamespaceName> commitNamespace(ByteString key) {
         String commits = prefix + COMMITS;
         String text = key.toStringUtf8();
         return text.startsWith(commits)
@@ -100,7 +101,7 @@ record EtcdKeys(String prefix) {
         return key("r/" + namespace + "/" + HexFormat.of().toHexDigits(id.value()));
     }
 
-    /** A key of {@link #rows}. */
+    /** The namespace and node id, as parsed from a node's etcd key. Node keys start with the {@link #rows} prefix. */
     record RowKey(NamespaceName namespace, NodeId id) {}
 
     RowKey rowKey(ByteString key) {
@@ -108,7 +109,7 @@ record EtcdKeys(String prefix) {
         return new RowKey(new NamespaceName(parts[1]), NodeId.of(Integer.parseInt(parts[2], 16)));
     }
 
-    /** The keys of the console's records of one kind. */
+    /** Returns the key prefix for console records of one kind. */
     ByteString console(String kind) {
         return key("c/" + kind + "/");
     }

@@ -16,23 +16,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A registry in etcd as a whole, for operators who copy or restore it. Used by one thread. */
+/** Operations on a whole registry in etcd, for the backup and restore tools. Not thread-safe. */
 public final class EtcdRegistry {
-    /** Rows in one transaction; etcd takes 128. */
-    private static final int ROWS = 100;
+    /** The number of rows per etcd transaction. By default, etcd allows 128 operations in one transaction. */
+    private static final int ROWS_PER_TXN = 100;
 
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_TXN_BYTES = 1 << 20;
 
     private final Etcd etcd;
     private final EtcdKeys keys;
 
-    /** @param prefix of all its keys; ends with a slash */
+    /** @param prefix the prefix of all keys; must end with a slash */
     public EtcdRegistry(Etcd etcd, String prefix) {
         this.etcd = etcd;
         this.keys = new EtcdKeys(prefix);
     }
 
-    /** Returns everything in it, as it is at one moment. */
+    /** Returns a consistent snapshot of all namespaces. */
     public Map<NamespaceName, StoredNamespace> read() throws IOException {
         if (etcd.range(Requests.get(keys.meta())).getKvsCount() == 0) {
             throw new IOException("there is no registry in etcd under " + keys.prefix());
@@ -41,21 +41,21 @@ public final class EtcdRegistry {
     }
 
     /**
-     * Writes a registry, which gets a new id.
+     * Imports a registry and gives it a new id.
      *
-     * @throws IOException if there are keys already, or etcd does not answer
+     * @throws IOException if keys already exist under the prefix, or etcd does not respond
      */
     public void fill(Map<NamespaceName, StoredNamespace> namespaces, SecureRandom random) throws IOException {
         if (etcd.range(Requests.all(keys.all()).setCountOnly(true).build()).getCount() > 0) {
-            throw new IOException("etcd has keys under " + keys.prefix()
-                    + " already; name another etcd-prefix, or delete them (etcdctl del --prefix " + keys.prefix()
+            throw new IOException("etcd already has keys under " + keys.prefix()
+                    + "; use a different etcd-prefix, or delete those keys (etcdctl del --prefix " + keys.prefix()
                     + ")");
         }
         for (Map.Entry<NamespaceName, StoredNamespace> namespace : namespaces.entrySet()) {
             fill(namespace.getKey(), namespace.getValue().state());
         }
-        // Last: without it no gateway takes an import that was broken off for a registry.
-        write(List.of(Requests.put(keys.meta(), ByteString.copyFromUtf8(RegistryIds.fresh(random)), 0)));
+        // Write the registry id last, so that no gateway mistakes an interrupted import for a complete registry.
+        write(List.of(Requests.put(keys.meta(), ByteString.copyFromUtf8(RegistryIds.newId(random)), 0)));
     }
 
     private void fill(NamespaceName name, NamespaceState state) throws IOException {
@@ -66,7 +66,7 @@ public final class EtcdRegistry {
         for (NodeId id : ids) {
             rows.add(Requests.put(keys.node(name, id), StoredNode.of(state, id).write(name, id), 0));
             bytes += rows.get(rows.size() - 1).getSerializedSize();
-            if (rows.size() == ROWS || bytes > MOST_BYTES / 2) {
+            if (rows.size() == ROWS_PER_TXN || bytes > MAX_TXN_BYTES / 2) {
                 write(rows);
                 rows.clear();
                 bytes = 0;
@@ -78,29 +78,30 @@ public final class EtcdRegistry {
 
     private void write(List<RequestOp> rows) throws IOException {
         TxnRequest request = TxnRequest.newBuilder()
-                .addCompare(Requests.isAt(keys.meta(), 0))
+                .addCompare(Requests.hasModRevision(keys.meta(), 0))
                 .addAllSuccess(rows)
                 .build();
         if (!etcd.txn(request).getSucceeded()) {
-            throw new IOException("a gateway has begun a registry under " + keys.prefix()
-                    + " meanwhile; stop all gateways there, delete its keys, and begin anew");
+            throw new IOException(
+                    "a gateway created a registry under " + keys.prefix()
+                            + " during the import; stop all gateways that use this prefix, delete the keys under it, and retry");
         }
     }
 
     /**
-     * Gives the registry a new id, after etcd was restored to an earlier moment: its revisions are handed out again, so
-     * gateways and watchers must not take them for those that they have seen.
+     * Gives the registry a new id after etcd was restored from a snapshot. A restored etcd reuses revision numbers, and
+     * gateways and watchers must not confuse the reused numbers with revisions from before the restore.
      *
      * @return the new id
      */
     public String adopt(SecureRandom random) throws IOException {
-        String id = RegistryIds.fresh(random);
-        boolean isThere = etcd.txn(TxnRequest.newBuilder()
-                        .addCompare(Requests.isThere(keys.meta()))
+        String id = RegistryIds.newId(random);
+        boolean exists = etcd.txn(TxnRequest.newBuilder()
+                        .addCompare(Requests.exists(keys.meta()))
                         .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(id), 0))
                         .build())
                 .getSucceeded();
-        if (!isThere) {
+        if (!exists) {
             throw new IOException("there is no registry in etcd under " + keys.prefix());
         }
         return id;

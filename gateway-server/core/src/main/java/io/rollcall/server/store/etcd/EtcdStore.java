@@ -8,8 +8,8 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.CommitInDoubtException;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.registry.Tenure;
 import io.rollcall.server.store.ChangedNodes;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.watchdog.OutOfMemory;
@@ -30,41 +30,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the registry in etcd, which several gateways share. A commit is one transaction, which takes effect only if this
- * gateway's claims still stand and nobody has committed in its namespaces since:
+ * Stores the registry in etcd, so that several gateways can share the registry. Namespaces are divided into groups
+ * called slots. A gateway claims a slot by writing the gateway id to the slot's key, and owns the slot while that claim
+ * stays in place (see {@link Slots}). Each commit is one etcd transaction (txn). The transaction succeeds only if this
+ * gateway still owns the affected slots and no other commit has changed the same namespaces. For example, for the
+ * namespace "alpha":
  *
  * <pre>
- *   compare  w/slot/2a is this claim     w/ns/alpha is the commit that this one follows on
- *   then     w/ns/alpha = revision, leader, founder, log entries     r/alpha/n/… = the changed nodes
- *   else     read both, to learn what became of an earlier attempt
+ *   if    the slot's key holds this gateway's claim, and the key w/ns/alpha holds the preceding commit
+ *   then  put w/ns/alpha (revision, leader, bootstrap state, log entries) and r/alpha/… (the changed nodes)
+ *   else  read the slot's key and w/ns/alpha, to determine whether an earlier attempt took effect
  * </pre>
  *
- * <p>Threads: as {@link RegistryStore}; {@link #tick} on one of its own.
+ * <p>Threading: as specified by {@link RegistryStore}, except that {@link #tick} runs on its own thread.
  */
 public final class EtcdStore implements RegistryStore {
     private static final Logger log = LoggerFactory.getLogger(EtcdStore.class);
 
-    /** Of etcd's 128 operations and 1.5 MiB; log entries are stored twice, and JSON takes more than memory may. */
+    /**
+     * The maximum number of operations and bytes in a commit. These limits keep a commit within etcd's own limits of
+     * 128 operations and 1.5 MiB per transaction. The byte limit leaves a wide margin for two reasons: a changed node
+     * is stored twice (in its own key and in the log entry), and a node can be larger as JSON than in memory.
+     */
     private static final Limits LIMITS = new Limits(120, 200 << 10);
 
-    /** How long a commit waits for a definite answer before its callers are told to try again. */
-    private static final Duration LONGEST_COMMIT = Duration.ofSeconds(5);
+    /**
+     * How long the gateway keeps retrying a commit whose outcome is unknown. After this time, the commit fails with
+     * {@link CommitInDoubtException}.
+     */
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final String registryId;
     private final SecureRandom random;
-    private final Waiting waiting;
-    private final Gateways gateways;
+    private final TimeSource timeSource;
+    private final Membership gateways;
     private final GatewayLease lease;
     private final Slots slots;
     private final StoredFormat format;
-    /** By which this gateway commits, by slot. */
+    /** This gateway's most recent claim on each slot, by slot number. */
     private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
-    /** Of a slot that it has not claimed yet. */
-    private final Claim none;
+    /** The placeholder for a slot that this gateway has never claimed. */
+    private final Claim unclaimed;
 
     private @Nullable Snapshot loaded;
     private volatile @Nullable Replica replica;
@@ -72,21 +82,24 @@ public final class EtcdStore implements RegistryStore {
     private @Nullable PendingCommit pending;
 
     /**
-     * @param token of the slot; 0: it has not decided there yet
-     * @param branch of what is decided under it
+     * This gateway's claim to own a slot.
+     *
+     * @param token the fencing token of the claim, or 0 if this gateway has never owned the slot
+     * @param branch the id of a branch of the revision history, comparable to a PostgreSQL timeline. All changes that
+     *     this gateway commits under this claim belong to that branch.
      */
     private record Claim(long token, long branch) {}
 
-    /** Time, and how to let it pass. */
-    public interface Waiting {
-        /** The monotonic clock. */
+    /** A clock that can also sleep, so that tests can control time. */
+    public interface TimeSource {
+        /** Returns the monotonic time in nanoseconds. */
         long nanos();
 
         void pause(Duration time) throws InterruptedException;
 
-        /** That of the system. */
-        static Waiting real(LongSupplier nanos) {
-            return new Waiting() {
+        /** Returns an instance that reads the given clock and sleeps in real time. */
+        static TimeSource real(LongSupplier nanos) {
+            return new TimeSource() {
                 @Override
                 public long nanos() {
                     return nanos.getAsLong();
@@ -107,27 +120,29 @@ public final class EtcdStore implements RegistryStore {
             String registryId,
             SlotRules rules,
             SecureRandom random,
-            Waiting waiting,
+            TimeSource timeSource,
             Executor background) {
         this.etcd = etcd;
         this.keys = keys;
         this.registryId = registryId;
         this.random = random;
-        this.waiting = waiting;
-        this.gateways = new Gateways(keys, gateway, waiting::nanos);
-        this.lease = new GatewayLease(etcd, rules, waiting::nanos);
-        this.slots = new Slots(rules, etcd, keys, gateway, lease, gateways, waiting::nanos, background, new Turns());
-        this.format = new StoredFormat(etcd, keys, rules.beforeAShare(), waiting::nanos);
-        this.none = new Claim(0, RegistryIds.branch(random));
+        this.timeSource = timeSource;
+        this.gateways = new Membership(keys, gateway, timeSource::nanos);
+        this.lease = new GatewayLease(etcd, rules, timeSource::nanos);
+        this.slots = new Slots(
+                rules, etcd, keys, gateway, lease, gateways, timeSource::nanos, background, new OwnershipListener());
+        this.format = new StoredFormat(etcd, keys, rules.rebalanceDelay(), timeSource::nanos);
+        this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
     }
 
     /**
-     * Opens the registry, or begins one.
+     * Opens the registry, or creates it if there is none.
      *
-     * @param prefix of all its keys; ends with a slash
-     * @param seen this gateway's id, which no other process uses now, and what it has seen of etcd
-     * @param background may wait for etcd
-     * @throws IOException if etcd cannot be asked
+     * @param prefix the prefix of all keys; must end with a slash
+     * @param seen the file that stores this gateway's id and the latest etcd revision that this gateway has seen. No
+     *     other process may be using the same gateway id.
+     * @param background an executor whose tasks may block on etcd
+     * @throws IOException if etcd is unreachable
      */
     public static EtcdStore open(
             Etcd etcd,
@@ -135,30 +150,31 @@ public final class EtcdStore implements RegistryStore {
             SeenRevision seen,
             SlotRules rules,
             SecureRandom random,
-            Waiting waiting,
+            TimeSource timeSource,
             Executor background)
             throws IOException {
         EtcdKeys keys = new EtcdKeys(prefix);
-        StoredFormat.requireKnown(keys, etcd.range(Requests.get(keys.format())).getKvsList());
+        StoredFormat.requireSupported(
+                keys, etcd.range(Requests.get(keys.format())).getKvsList());
         String registryId = registryId(etcd, keys, seen, random);
-        Slots.freeOwn(etcd, keys, seen.gateway());
-        return new EtcdStore(etcd, keys, seen.gateway(), registryId, rules, random, waiting, background);
+        Slots.releaseStaleClaims(etcd, keys, seen.gateway());
+        return new EtcdStore(etcd, keys, seen.gateway(), registryId, rules, random, timeSource, background);
     }
 
-    /** Returns the stored id, or a new one for a new registry. */
+    /** Returns the registry id. If etcd has no registry yet, an id is generated and stored first. */
     private static String registryId(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random)
             throws IOException {
         if (etcd.range(Requests.get(keys.meta())).getKvsCount() == 0) {
-            seen.requireNone(keys.prefix());
+            seen.requireNoRegistrySeen(keys.prefix());
         }
-        String fresh = RegistryIds.fresh(random);
+        String newId = RegistryIds.newId(random);
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addCompare(Requests.isAt(keys.meta(), 0))
-                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(fresh), 0))
+                .addCompare(Requests.hasModRevision(keys.meta(), 0))
+                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
-        String id = response.getSucceeded() ? fresh : idIn(response);
-        seen.require(id, response.getHeader().getRevision());
+        String id = response.getSucceeded() ? newId : idIn(response);
+        seen.requireNotRolledBack(id, response.getHeader().getRevision());
         return id;
     }
 
@@ -169,17 +185,20 @@ public final class EtcdStore implements RegistryStore {
                 .orElse("");
     }
 
-    /** Takes for which slots this gateway decides. */
-    private final class Turns implements Slots.Listener {
+    /**
+     * Records each slot that this gateway claims, and notifies the {@link Follower} when this gateway gains or loses a
+     * slot.
+     */
+    private final class OwnershipListener implements Slots.Listener {
         @Override
-        public void decides(int slot, Tenure tenure) {
-            claims.put(slot, new Claim(tenure.number(), RegistryIds.branch(random)));
-            follower().decides(slot, tenure);
+        public void promoted(int slot, Ownership ownership) {
+            claims.put(slot, new Claim(ownership.number(), RegistryIds.newBranch(random)));
+            follower().promoted(slot, ownership);
         }
 
         @Override
-        public CompletableFuture<Void> standsBy(int slot) {
-            return follower().standsBy(slot);
+        public CompletableFuture<Void> demoted(int slot) {
+            return follower().demoted(slot);
         }
 
         private Follower follower() {
@@ -203,7 +222,7 @@ public final class EtcdStore implements RegistryStore {
     }
 
     private Claim claim(int slot) {
-        return claims.getOrDefault(slot, none);
+        return claims.getOrDefault(slot, unclaimed);
     }
 
     @Override
@@ -212,44 +231,52 @@ public final class EtcdStore implements RegistryStore {
     }
 
     /** Returns the gateways that share the store. */
-    public Gateways gateways() {
+    public Membership gateways() {
         return gateways;
     }
 
-    /** Returns the id of the gateway that decides for a namespace; empty: none does. */
-    public String decider(NamespaceName namespace) {
-        return slots.decider(slots.of(namespace));
+    /** Returns the id of the gateway that owns a namespace, or an empty string if the namespace has no owner. */
+    public String owner(NamespaceName namespace) {
+        return slots.owner(slots.of(namespace));
     }
 
-    /** Returns the ids of all gateways that decide for any. */
-    public Set<String> deciders() {
-        return slots.deciders();
+    /** Returns the ids of all gateways that own at least one slot. */
+    public Set<String> owners() {
+        return slots.owners();
     }
 
-    /** Returns whether etcd was put back to an earlier state since this gateway began: it changes nothing then. */
-    public boolean hasGoneBack() {
-        Replica following = replica;
-        return following != null && following.hasGoneBack();
+    /** Returns whether etcd was rolled back since this gateway started. If so, the gateway no longer writes. */
+    public boolean isRolledBack() {
+        Replica currentReplica = replica;
+        return currentReplica != null && currentReplica.isRolledBack();
     }
 
-    /** Returns whether the others write a format now that this version does not read: it changes nothing then. */
+    /**
+     * Returns whether the other gateways have switched to a storage format that this gateway version cannot read. If
+     * so, this gateway no longer writes to etcd.
+     */
     public boolean isOutdated() {
-        Replica following = replica;
-        return following != null && following.isOutdated();
+        Replica currentReplica = replica;
+        return currentReplica != null && currentReplica.isOutdated();
     }
 
-    /** Returns whether this gateway follows the others, and etcd has answered it within its lease and the grace. */
+    /**
+     * Returns whether this gateway is connected to etcd. The gateway counts as connected if it is still replicating the
+     * registry and etcd has acknowledged a lease keepalive recently (within the lease TTL plus the grace period).
+     */
     public boolean isConnected() {
-        return takesPart() && lease.present().covers(waiting.nanos());
+        return isParticipating() && lease.current().covers(timeSource.nanos());
     }
 
-    /** Returns whether this gateway leaves all slots to others for now, since it and they do not reach each other. */
+    /**
+     * Returns whether this gateway has temporarily released all slots because it is partitioned from other gateways.
+     */
     public boolean hasSteppedDown() {
         return slots.hasSteppedDown();
     }
 
-    private boolean takesPart() {
-        return !hasGoneBack() && !isOutdated();
+    private boolean isParticipating() {
+        return !isRolledBack() && !isOutdated();
     }
 
     @Override
@@ -260,44 +287,48 @@ public final class EtcdStore implements RegistryStore {
     }
 
     @Override
-    public void follow(Follower told) {
-        follower = told;
-        Replica following = new Replica(etcd, keys, slots, gateways, format, told);
-        replica = following;
-        following.begin(Objects.requireNonNull(loaded, "load() comes first"));
+    public void follow(Follower newFollower) {
+        follower = newFollower;
+        Replica currentReplica = new Replica(etcd, keys, slots, gateways, format, newFollower);
+        replica = currentReplica;
+        currentReplica.start(Objects.requireNonNull(loaded, "load() must be called first"));
         loaded = null;
     }
 
-    /** Keeps this gateway's claims. Call it several times a second, once this is followed; waits for etcd. */
+    /**
+     * Keeps this gateway's etcd lease alive, and claims or releases slots as needed. Call this method several times per
+     * second after {@link #follow}. Blocks while it calls etcd.
+     */
     public void tick() throws IOException {
-        if (takesPart()) {
+        if (isParticipating()) {
             slots.tick();
             format.raise(gateways.commonFormat());
         }
     }
 
     /**
-     * Ends all claims of another gateway whose process is gone.
+     * Revokes the etcd lease of another gateway whose process has exited. This releases all slots that the gateway
+     * owned.
      *
-     * @param peers where others asked it
+     * @param peerAddress the address of that gateway's peer port
      */
-    public void endLease(HostPort peers) throws IOException {
-        for (long ended : gateways.leasesAt(peers)) {
-            etcd.revoke(ended);
+    public void revokeLease(HostPort peerAddress) throws IOException {
+        for (long leaseId : gateways.leasesAt(peerAddress)) {
+            etcd.revoke(leaseId);
         }
     }
 
-    /** Tells the other gateways of this one, if it is time. Waits for etcd. */
-    public void tell(Gateways.Gateway self) throws IOException {
-        if (takesPart()) {
-            gateways.tell(etcd, self, lease.present().id());
+    /** Publishes this gateway's membership record if an update is due. Blocks while it calls etcd. */
+    public void publish(Membership.Gateway self) throws IOException {
+        if (isParticipating()) {
+            gateways.publish(etcd, self, lease.current().id());
         }
     }
 
     /**
-     * Hands over to the other gateways what this one decides for, and claims nothing any more.
+     * Releases all of this gateway's slots to the other gateways, and stops claiming slots.
      *
-     * @return completes once they can claim it
+     * @return a future that completes once the other gateways can claim the slots
      */
     public CompletableFuture<Void> leave() {
         return slots.leave();
@@ -305,24 +336,25 @@ public final class EtcdStore implements RegistryStore {
 
     @Override
     public void commit(List<NamespaceChanges> batch) throws IOException {
-        // It may have been decided under an earlier claim, after which others have committed.
-        if (!batch.stream().allMatch(this::isOfPresentClaim)) {
-            throw new IOException("another gateway decides now");
+        // Refuse the batch if this gateway has lost one of the affected slots since the batch was built. This applies
+        // even if the gateway has since regained the slot, because another gateway may have committed in between.
+        if (!batch.stream().allMatch(this::isUnderCurrentClaim)) {
+            throw new IOException("another gateway owns the namespace now");
         }
         pending = prepare(batch);
         PendingCommit.Outcome outcome;
         try {
             outcome = settlePending(true);
         } catch (RuntimeException | Error e) {
-            OutOfMemory.endProcessIf(e);
-            throw new CommitInDoubtException("a commit failed that may have reached etcd (" + e + ")", e);
+            OutOfMemory.exitIfOutOfMemory(e);
+            throw new CommitInDoubtException("a commit failed but may have reached etcd (" + e + ")", e);
         }
         if (!outcome.isCommitted()) {
             throw new IOException("the commit had no effect: " + outcome.refusal());
         }
     }
 
-    private boolean isOfPresentClaim(NamespaceChanges changes) {
+    private boolean isUnderCurrentClaim(NamespaceChanges changes) {
         int slot = slots.of(changes.namespace());
         Claim held = claim(slot);
         return held.token() != 0
@@ -331,49 +363,50 @@ public final class EtcdStore implements RegistryStore {
     }
 
     @Override
-    public boolean settle() throws IOException {
+    public boolean resolveCommit() throws IOException {
         return settlePending(false).isCommitted();
     }
 
-    private Replica following() {
-        return Objects.requireNonNull(replica, "follow() comes first");
+    private Replica requireReplica() {
+        return Objects.requireNonNull(replica, "follow() must be called first");
     }
 
     /**
-     * Sends the pending commit until its outcome is known.
+     * Resends the pending commit until its outcome is known or the commit timeout expires.
      *
-     * @param isFresh whether it was never sent
+     * @param isFirstAttempt true if the commit has never been sent
      */
-    private PendingCommit.Outcome settlePending(boolean isFresh) throws IOException {
+    private PendingCommit.Outcome settlePending(boolean isFirstAttempt) throws IOException {
         PendingCommit commit = Objects.requireNonNull(pending);
-        boolean mayBeUnderWay = !isFresh;
-        long begun = waiting.nanos();
+        boolean mayBeInFlight = !isFirstAttempt;
+        long startedAt = timeSource.nanos();
         EtcdException last;
         do {
             try {
                 return settled(commit, commit.attempt(etcd));
             } catch (EtcdException e) {
-                mayBeUnderWay |= !e.isCertain();
-                if (!mayBeUnderWay) {
+                mayBeInFlight |= !e.isDefinite();
+                if (!mayBeInFlight) {
                     return settled(commit, new PendingCommit.Outcome(0, List.of(), String.valueOf(e.getMessage())));
                 }
                 last = e;
             } catch (IOException e) {
-                throw mayBeUnderWay
-                        ? new CommitInDoubtException("etcd's answer to a commit cannot be read (" + e + ")", e)
+                throw mayBeInFlight
+                        ? new CommitInDoubtException("cannot read etcd's response to a commit (" + e + ")", e)
                         : e;
             }
-        } while (pause() && waiting.nanos() - begun < LONGEST_COMMIT.toNanos());
+        } while (pause() && timeSource.nanos() - startedAt < COMMIT_TIMEOUT.toNanos());
         throw new CommitInDoubtException(
-                "etcd has not said for " + LONGEST_COMMIT.toSeconds() + " s whether a commit took effect ("
-                        + last.getMessage() + "); see whether most of its members run and reach each other",
+                "etcd did not confirm within " + COMMIT_TIMEOUT.toSeconds() + " s whether a commit took effect ("
+                        + last.getMessage()
+                        + "); check that a majority of the etcd members are running and can reach each other",
                 last);
     }
 
-    /** @return false if the thread is to end */
+    /** Sleeps before the next commit attempt. Returns false if the thread was interrupted. */
     private boolean pause() {
         try {
-            waiting.pause(PAUSE);
+            timeSource.pause(RETRY_DELAY);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -382,9 +415,9 @@ public final class EtcdStore implements RegistryStore {
     }
 
     private PendingCommit.Outcome settled(PendingCommit commit, PendingCommit.Outcome outcome) {
-        if (outcome.at() > 0) {
-            commit.changes()
-                    .forEach(change -> following().committed(change.namespace(), outcome.at(), change.revision()));
+        if (outcome.etcdRevision() > 0) {
+            commit.changes().forEach(change -> requireReplica()
+                    .committed(change.namespace(), outcome.etcdRevision(), change.revision()));
         }
         outcome.lost().forEach(slots::lose);
         pending = null;
@@ -400,7 +433,7 @@ public final class EtcdStore implements RegistryStore {
                 .toList();
         for (PendingCommit.Claim claim : held) {
             ByteString key = keys.slot(claim.slot());
-            request.addCompare(Requests.isAt(key, claim.token())).addFailure(Requests.read(key));
+            request.addCompare(Requests.hasModRevision(key, claim.token())).addFailure(Requests.read(key));
         }
         List<PendingCommit.Change> expected = new ArrayList<>();
         for (NamespaceChanges changes : batch) {
@@ -409,7 +442,7 @@ public final class EtcdStore implements RegistryStore {
                     changes.namespace(),
                     changes.after().revision(),
                     changes.after().branch()));
-            request.addCompare(Requests.isAt(key, following().lastCommit(changes.namespace())))
+            request.addCompare(Requests.hasModRevision(key, requireReplica().lastCommit(changes.namespace())))
                     .addSuccess(Requests.put(
                             key,
                             Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written()),
@@ -428,31 +461,40 @@ public final class EtcdStore implements RegistryStore {
         return node.isEmpty() ? Requests.delete(key) : Requests.put(key, node.write(changes.namespace(), id), 0);
     }
 
-    /** A transaction that writes under no circumstances, but which etcd refuses while it could not write. */
+    /**
+     * Checks that etcd accepts writes, without changing anything. The check is a transaction that contains a put, so
+     * etcd refuses the transaction while writes are unavailable. The transaction's two conditions contradict each
+     * other, so the put never runs.
+     */
     @Override
     public void probe() throws IOException {
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addCompare(Requests.isAt(keys.meta(), 0))
-                .addCompare(Requests.isThere(keys.meta()))
+                .addCompare(Requests.hasModRevision(keys.meta(), 0))
+                .addCompare(Requests.exists(keys.meta()))
                 .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(registryId), 0))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
         if (!idIn(response).equals(registryId)) {
-            throw new IOException("etcd has another registry now; start the gateway again");
+            throw new IOException(
+                    "the registry in etcd was replaced while this gateway was running (its id has changed);"
+                            + " restart the gateway");
         }
     }
 
-    /** Stops deciding, and lets another gateway take over at once. */
+    /** Releases all slots, so that other gateways can take over immediately. */
     @Override
     public void close() {
         try {
             slots.close();
         } catch (IOException e) {
-            log.warn("etcd was not told that this gateway ends; another takes over when its lease has ended", e);
+            log.warn(
+                    "could not release this gateway's slots; other gateways will take them over"
+                            + " when this gateway's etcd lease expires",
+                    e);
         }
-        Replica following = replica;
-        if (following != null) {
-            following.close();
+        Replica currentReplica = replica;
+        if (currentReplica != null) {
+            currentReplica.close();
         }
     }
 }

@@ -3,7 +3,7 @@ package io.rollcall.server.store.etcd;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Knows faults of etcd's versions. */
+/** Identifies etcd versions with known bugs. */
 public final class EtcdVersion {
     private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+).*");
     private static final int FIXED_IN_3_4 = 31;
@@ -12,10 +12,10 @@ public final class EtcdVersion {
     private EtcdVersion() {}
 
     /**
-     * Returns whether a leader of this version that was paused ends leases when it wakes, though they were kept alive at
-     * its successor (etcd's issue 15247).
+     * Returns whether this version is affected by etcd issue 15247. In affected versions, an etcd leader that resumes
+     * after a pause revokes leases that clients have meanwhile renewed with the new leader.
      */
-    public static boolean endsKeptLeases(String version) {
+    public static boolean revokesRenewedLeases(String version) {
         Matcher parts = VERSION.matcher(version);
         if (!parts.matches() || Integer.parseInt(parts.group(1)) != 3) {
             return false;

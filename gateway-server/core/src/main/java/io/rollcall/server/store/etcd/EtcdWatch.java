@@ -26,19 +26,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch, which goes on at the next member after a failure, from the revision after the last one reported. A stopped
- * member is silent, and its connection stays open. So the watch asks for a sign of life every second, and leaves a member
- * that gives none.
+ * An etcd watch that survives the failure of an etcd member. The watch reconnects to the next member and resumes after
+ * the last delivered revision.
  *
- * <p>Threads: the timer's sends, gRPC's receive, for one attempt at a time.
+ * <p>A hung member keeps its connection open but sends nothing. To detect this, the watch sends a progress request
+ * every second, and fails over if the member does not respond.
+ *
+ * <p>Threading: the timer thread sends requests, and gRPC threads receive responses. Only one watch stream
+ * ({@link Attempt}) is active at a time.
  */
-final class EtcdWatch implements Etcd.Watching {
+final class EtcdWatch implements Etcd.WatchHandle {
     private static final Logger log = LoggerFactory.getLogger(EtcdWatch.class);
-    private static final Duration LONGEST_SILENCE = Duration.ofMillis(2_500);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofMillis(2_500);
     private static final long SECOND_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 200;
 
-    /** Has a member end the watch when it is cut off from the others: it would report nothing, and be well by itself. */
+    /**
+     * Adds a header that makes an etcd member cancel the watch when that member has no leader. Without the header, a
+     * partitioned member would look healthy but deliver no events.
+     */
     private static final ClientInterceptor REQUIRE_LEADER = MetadataUtils.newAttachHeadersInterceptor(requireLeader());
 
     private final EtcdClient client;
@@ -46,14 +52,14 @@ final class EtcdWatch implements Etcd.Watching {
     private final Etcd.Listener listener;
     private final ScheduledExecutorService timer;
     private final ScheduledFuture<?> ticks;
-    private long next; // guarded by this, like what follows
+    private long nextRevision; // this object's lock guards this field and the following ones
     private @Nullable Attempt attempt;
-    private boolean isOver;
+    private boolean isClosed;
 
     EtcdWatch(EtcdClient client, ByteString prefix, long from, Etcd.Listener listener, ScheduledExecutorService timer) {
         this.client = client;
         this.prefix = prefix;
-        this.next = from;
+        this.nextRevision = from;
         this.listener = listener;
         this.timer = timer;
         this.ticks = timer.scheduleWithFixedDelay(this::tick, SECOND_MILLIS, SECOND_MILLIS, TimeUnit.MILLISECONDS);
@@ -65,15 +71,15 @@ final class EtcdWatch implements Etcd.Watching {
         return headers;
     }
 
-    void begin() {
+    void start() {
         timer.execute(this::connect);
     }
 
-    /** A call to one member. */
+    /** A watch stream to one member. */
     private final class Attempt implements StreamObserver<WatchResponse> {
         private final ManagedChannel member;
-        private volatile long heardAt = System.nanoTime();
-        private volatile boolean isTaking;
+        private volatile long lastResponseAt = System.nanoTime();
+        private volatile boolean isDelivering;
         private @Nullable StreamObserver<WatchRequest> requests;
 
         Attempt(ManagedChannel member) {
@@ -82,15 +88,17 @@ final class EtcdWatch implements Etcd.Watching {
 
         @Override
         public void onNext(WatchResponse response) {
-            isTaking = true;
-            take(this, response);
-            heardAt = System.nanoTime(); // the listener may have waited
-            isTaking = false;
+            isDelivering = true;
+            handleResponse(this, response);
+            // Record the time after handling the response, so that a slow listener does not make the etcd member appear
+            // unresponsive.
+            lastResponseAt = System.nanoTime();
+            isDelivering = false;
         }
 
         @Override
         public void onError(Throwable failure) {
-            log.debug("a watch of etcd has ended", failure);
+            log.debug("an etcd watch stream failed", failure);
             failed(this);
         }
 
@@ -99,8 +107,8 @@ final class EtcdWatch implements Etcd.Watching {
             failed(this);
         }
 
-        boolean isSilent() {
-            return !isTaking && System.nanoTime() - heardAt > LONGEST_SILENCE.toNanos();
+        boolean isUnresponsive() {
+            return !isDelivering && System.nanoTime() - lastResponseAt > PROGRESS_TIMEOUT.toNanos();
         }
 
         void send(WatchRequest request) {
@@ -119,60 +127,60 @@ final class EtcdWatch implements Etcd.Watching {
     }
 
     private void connect() {
-        Attempt begun;
+        Attempt started;
         long from;
         synchronized (this) {
-            if (isOver || attempt != null) {
+            if (isClosed || attempt != null) {
                 return;
             }
-            from = next;
+            from = nextRevision;
         }
         try {
-            begun = new Attempt(client.member());
+            started = new Attempt(client.member());
             synchronized (this) {
-                attempt = begun;
+                attempt = started;
             }
-            begun.requests = ClientCalls.asyncBidiStreamingCall(
-                    ClientInterceptors.intercept(client.authenticated(begun.member), REQUIRE_LEADER)
+            started.requests = ClientCalls.asyncBidiStreamingCall(
+                    ClientInterceptors.intercept(client.authenticated(started.member), REQUIRE_LEADER)
                             .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT),
-                    begun);
-            begun.send(WatchRequest.newBuilder()
+                    started);
+            started.send(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()
                             .setKey(prefix)
-                            .setRangeEnd(Requests.end(prefix))
+                            .setRangeEnd(Requests.rangeEnd(prefix))
                             .setStartRevision(from)
-                            .setFragment(true)) // otherwise all that was missed may come in one message
+                            .setFragment(true)) // lets etcd split a large backlog into several messages
                     .build());
         } catch (EtcdException e) {
-            log.debug("etcd cannot be watched", e);
-            forget();
-            connectSoon();
+            log.debug("cannot start an etcd watch", e);
+            clearAttempt();
+            scheduleReconnect();
         }
     }
 
-    private synchronized void forget() {
+    private synchronized void clearAttempt() {
         attempt = null;
     }
 
-    private void connectSoon() {
+    private void scheduleReconnect() {
         if (!timer.isShutdown()) {
             var unused = timer.schedule(this::connect, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void tick() {
-        Attempt present;
+        Attempt current;
         synchronized (this) {
-            present = attempt;
+            current = attempt;
         }
-        if (present == null) {
+        if (current == null) {
             connect();
-        } else if (present.isSilent()) {
-            log.debug("a member of etcd is silent; the watch goes on at the next one");
-            failed(present);
-            present.cancel();
+        } else if (current.isUnresponsive()) {
+            log.debug("an etcd member is not responding; resuming the watch on the next member");
+            failed(current);
+            current.cancel();
         } else {
-            present.send(WatchRequest.newBuilder()
+            current.send(WatchRequest.newBuilder()
                     .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                     .build());
         }
@@ -180,62 +188,71 @@ final class EtcdWatch implements Etcd.Watching {
 
     private void failed(Attempt failed) {
         synchronized (this) {
-            if (attempt != failed || isOver) {
+            if (attempt != failed || isClosed) {
                 return;
             }
             attempt = null;
         }
-        client.leave(failed.member);
-        connectSoon();
+        client.failOver(failed.member);
+        scheduleReconnect();
     }
 
-    private void take(Attempt from, WatchResponse response) {
+    private void handleResponse(Attempt source, WatchResponse response) {
         long expected;
         synchronized (this) {
-            if (attempt != from || isOver) {
+            if (attempt != source || isClosed) {
                 return;
             }
-            expected = next;
+            expected = nextRevision;
         }
-        // A refused watch is reported as created, too.
+        // Check for cancellation first, because etcd also marks a refused watch as created.
         if (response.getCanceled()) {
-            end(from, response);
+            handleCancellation(source, response);
         } else if (response.getCreated() && response.getHeader().getRevision() < expected - 1) {
-            goneBack(from, expected); // etcd would report nothing up to there, and say nothing
+            // This etcd member is behind: its revision is lower than one that this watch has already delivered. etcd
+            // does not report this as an error. The member would just wait silently until it reached the watch's start
+            // revision.
+            checkRollback(source, expected);
         } else if (response.getEventsCount() > 0) {
             List<Event> events = response.getEventsList();
             listener.changed(events);
             long last = events.get(events.size() - 1).getKv().getModRevision();
             synchronized (this) {
-                next = response.getFragment() ? last : last + 1; // the rest of a revision may follow
+                // If etcd split its response into fragments, more events of the same revision may follow. In that case,
+                // a reconnected watch must start at that revision again.
+                nextRevision = response.getFragment() ? last : last + 1;
             }
         }
     }
 
-    /** A member that lags behind the others is at an earlier revision, too: what most of them have agreed on counts. */
-    private void goneBack(Attempt from, long expected) {
+    /**
+     * Handles a member that reports a lower revision than this watch has already delivered. Either the member is
+     * lagging, or etcd was rolled back. A linearizable read distinguishes the two cases.
+     */
+    private void checkRollback(Attempt source, long expected) {
         try {
-            long agreed = client.range(Requests.get(prefix)).getHeader().getRevision();
-            if (agreed < expected - 1) {
+            long currentRevision =
+                    client.range(Requests.get(prefix)).getHeader().getRevision();
+            if (currentRevision < expected - 1) {
                 close();
-                listener.wentBack(agreed);
+                listener.rolledBack(currentRevision);
                 return;
             }
         } catch (EtcdException e) {
-            log.debug("etcd cannot say how far it is", e);
+            log.debug("cannot read etcd's current revision", e);
         }
-        failed(from);
-        from.cancel();
+        failed(source);
+        source.cancel();
     }
 
-    private void end(Attempt from, WatchResponse response) {
+    private void handleCancellation(Attempt source, WatchResponse response) {
         if (response.getCompactRevision() > 0) {
             close();
             listener.compacted(response.getCompactRevision());
         } else {
-            log.warn("etcd refuses to report changes: {}", response.getCancelReason());
-            failed(from);
-            from.cancel();
+            log.warn("etcd canceled the watch: {}", response.getCancelReason());
+            failed(source);
+            source.cancel();
         }
     }
 
@@ -243,7 +260,7 @@ final class EtcdWatch implements Etcd.Watching {
     public void close() {
         Attempt last;
         synchronized (this) {
-            isOver = true;
+            isClosed = true;
             last = attempt;
             attempt = null;
         }

@@ -5,10 +5,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lease in etcd with which this gateway's keys end: what it says of itself, and its claims of {@link Slots}. It is kept
- * alive while the gateway runs, and replaced if etcd has ended it.
+ * The etcd lease to which this gateway's keys are attached. One key lists the gateway as running, and the others mark
+ * the gateway as the owner of slots (groups of namespaces; see {@link Slots}). The lease is kept alive while the
+ * gateway runs, and is replaced if it expires or is revoked.
  *
- * <p>Threads: {@link #tick} on one, the rest on any.
+ * <p>Threading: {@link #tick} must be called from one thread. The other methods may be called from any thread.
  */
 final class GatewayLease {
     private static final Logger log = LoggerFactory.getLogger(GatewayLease.class);
@@ -16,28 +17,34 @@ final class GatewayLease {
     private final Etcd etcd;
     private final SlotRules rules;
     private final LongSupplier nanos;
-    private volatile Granted present;
-    private long triedAt;
+    private volatile Granted current;
+    private long lastRequestAt;
 
-    /** One lease. Thread-safe. */
+    /** A single lease that etcd has granted to this gateway. Thread-safe. */
     final class Granted {
         private final long id;
-        /** When the last sign of life was sent that etcd has answered: it counts from later. */
-        private volatile long keptAt;
+        /**
+         * The send time of the most recent keepalive that etcd acknowledged. etcd restarts the TTL slightly later, when
+         * the keepalive arrives, so measuring from the send time never overestimates how long the lease lasts.
+         */
+        private volatile long renewedAt;
 
-        private Granted(long id, long keptAt) {
+        private Granted(long id, long renewedAt) {
             this.id = id;
-            this.keptAt = keptAt;
+            this.renewedAt = renewedAt;
         }
 
-        /** Returns its number in etcd; 0: there is none. */
+        /** Returns the etcd lease id, or 0 if there is no lease. */
         long id() {
             return id;
         }
 
-        /** Returns whether a heartbeat that arrives now may be acknowledged by a claim under this lease. */
+        /**
+         * Returns whether this gateway may still acknowledge nodes' heartbeats at the time {@code now}. It may do so
+         * only if this etcd lease was renewed recently enough.
+         */
         boolean covers(long now) {
-            return id != 0 && now - keptAt < rules.longestCover().toNanos();
+            return id != 0 && now - renewedAt < rules.maxAckWindow().toNanos();
         }
     }
 
@@ -46,44 +53,44 @@ final class GatewayLease {
         this.etcd = etcd;
         this.rules = rules;
         this.nanos = nanos;
-        this.present = none();
+        this.current = none();
     }
 
     private Granted none() {
         return new Granted(0, nanos.getAsLong());
     }
 
-    Granted present() {
-        return present;
+    Granted current() {
+        return current;
     }
 
     /**
-     * Asks for a lease or keeps the present one alive, if it is time. Waits for etcd.
+     * Requests a lease if there is none, or sends a keepalive if one is due. Blocks while it calls etcd.
      *
-     * @return false: the one before has ended, and all keys with it
+     * @return false if the lease has expired or was revoked, which deleted all of its keys
      */
     boolean tick() throws EtcdException {
         long sent = nanos.getAsLong();
-        Granted kept = present;
-        if (kept.id() == 0) {
-            present = new Granted(etcd.grant(rules.ttl().toSeconds()), sent);
-        } else if (sent - triedAt < rules.ttl().toNanos() / 3) {
+        Granted lease = current;
+        if (lease.id() == 0) {
+            current = new Granted(etcd.grant(rules.ttl().toSeconds()), sent);
+        } else if (sent - lastRequestAt < rules.ttl().toNanos() / 3) {
             return true;
-        } else if (etcd.keepAlive(kept.id()) > 0) {
-            kept.keptAt = sent;
+        } else if (etcd.keepAlive(lease.id()) > 0) {
+            lease.renewedAt = sent;
         } else {
-            log.warn("etcd has ended this gateway's lease");
-            present = none();
+            log.warn("this gateway's etcd lease expired or was revoked");
+            current = none();
             return false;
         }
-        triedAt = sent;
+        lastRequestAt = sent;
         return true;
     }
 
-    /** Ends the lease, and all keys with it. */
-    void end() throws EtcdException {
-        long last = present.id();
-        present = none();
+    /** Revokes the lease, which deletes all of its keys. */
+    void revoke() throws EtcdException {
+        long last = current.id();
+        current = none();
         if (last != 0) {
             etcd.revoke(last);
         }

@@ -1,6 +1,6 @@
 package io.rollcall.server.store.etcd;
 
-import io.rollcall.server.store.etcd.Gateways.Gateway;
+import io.rollcall.server.store.etcd.Membership.Gateway;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,14 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether this gateway steps down while gateways reach etcd but not each other. Gateways step down one by one until the
- * remaining ones all reach each other, so one always remains. All read the same {@link Reachability} reports, and come to the same
- * result.
+ * Determines whether this gateway must step down, that is, give up the namespaces that it owns, during a partial
+ * partition. In a partial partition, gateways can reach etcd but not each other.
  *
- * <p>Threads: {@link #update} on one, the rest on any.
+ * <p>The algorithm chooses one gateway at a time to step down, until the remaining gateways can all reach each other.
+ * At least one gateway therefore always remains. All gateways read the same {@link Reachability} reports and therefore
+ * compute the same result.
+ *
+ * <p>Threading: {@link #update} must be called from one thread. The other methods may be called from any thread.
  */
 final class PartialPartition {
-    /** The reports of one fault come up to three seconds apart, and the first alone may point at the wrong gateway. */
+    /**
+     * How long this gateway delays stepping down after the algorithm has chosen it. The choice must stay the same
+     * throughout the delay. Different gateways report the same network fault up to three seconds apart, and acting on
+     * the first report could make the wrong gateway step down.
+     */
     private static final Duration STABLE_AFTER = Duration.ofSeconds(5);
 
     private final String self;
@@ -29,9 +36,11 @@ final class PartialPartition {
     }
 
     /**
-     * Takes the present reports. A gateway that is no longer chosen returns at once: it may be the last one.
+     * Recomputes whether this gateway must step down, from the reachability reports of the running gateways. Stepping
+     * down is delayed by {@link #STABLE_AFTER}. Becoming eligible as an owner again is not delayed, because this
+     * gateway may be the only one left.
      *
-     * @param now on the monotonic clock
+     * @param now the monotonic time in nanoseconds
      */
     void update(List<Gateway> running, long now) {
         boolean isChosen = isChosen(running);
@@ -58,21 +67,25 @@ final class PartialPartition {
         return false;
     }
 
-    /** Returns the next to step down. Among equals it is one that already has, so that no node moves without need. */
+    /**
+     * Returns the next gateway that must step down, or empty if the remaining gateways can all reach each other. If two
+     * gateways are equally good candidates, a gateway that has already stepped down is preferred, so that namespaces do
+     * not change owners needlessly.
+     */
     private static Optional<Gateway> next(List<Gateway> remaining) {
         return remaining.stream()
-                .filter(one -> brokenLinks(one, remaining) > 0)
-                .max(Comparator.comparing((Gateway one) -> isWithdrawn(one, remaining))
-                        .thenComparingLong(one -> brokenLinks(one, remaining))
+                .filter(gateway -> brokenLinks(gateway, remaining) > 0)
+                .max(Comparator.comparing((Gateway gateway) -> isRevoked(gateway, remaining))
+                        .thenComparingLong(gateway -> brokenLinks(gateway, remaining))
                         .thenComparing(Gateway::hasSteppedDown)
                         .thenComparing(Gateway::since)
                         .thenComparing(Gateway::id));
     }
 
-    private static long brokenLinks(Gateway one, List<Gateway> among) {
+    private static long brokenLinks(Gateway gateway, List<Gateway> among) {
         return among.stream()
-                .filter(other -> !other.id().equals(one.id()))
-                .filter(other -> cannotReach(one, other) || cannotReach(other, one))
+                .filter(other -> !other.id().equals(gateway.id()))
+                .filter(other -> cannotReach(gateway, other) || cannotReach(other, gateway))
                 .count();
     }
 
@@ -80,7 +93,8 @@ final class PartialPartition {
         return from.reachability().isBroken(String.valueOf(to.peers()));
     }
 
-    private static boolean isWithdrawn(Gateway one, List<Gateway> among) {
-        return among.stream().anyMatch(other -> other.reachability().withdrawn().contains(String.valueOf(one.peers())));
+    private static boolean isRevoked(Gateway gateway, List<Gateway> among) {
+        return among.stream()
+                .anyMatch(other -> other.reachability().revoked().contains(String.valueOf(gateway.peers())));
     }
 }

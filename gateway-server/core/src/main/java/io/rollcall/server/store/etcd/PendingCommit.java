@@ -9,51 +9,56 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A commit whose outcome is not known yet. The same transaction is sent until the answer is definite: it compares what it
- * changes, so it takes effect at most once.
+ * A commit whose outcome is not yet known. The same etcd transaction (txn) is resent until etcd gives a definite
+ * response. The txn is conditional on the previous commit of each namespace, so it takes effect at most once.
  *
- * <pre>
- *   answer                                                       it took effect
- *   succeeded                                                    yes
- *   the last revision is there, on this gateway's branch         yes: an earlier attempt did
- *   otherwise: another gateway has claimed a slot since          no, and never will
- * </pre>
+ * <ul>
+ * <li>If the txn succeeds, the commit has taken effect.
+ * <li>If the txn fails, but etcd shows that this gateway has already written the commit's revision, then an earlier
+ *     attempt took effect.
+ * <li>If the txn fails and this gateway has not written that revision, another gateway has taken over, and the commit
+ *     will never take effect.
+ * </ul>
  *
- * Used by one thread.
+ * <p>Used by one thread.
  *
- * @param claims of the slots of its namespaces
- * @param changes in the order in which the request reads their namespaces if it fails, after the slots
+ * @param claims this gateway's ownership claims on the affected slots. A slot is a group of namespaces with one owner.
+ * @param changes the commit's effect on each namespace. If the txn fails, etcd's response contains one read result for
+ *     each element of {@code claims}, followed by one for each element of {@code changes}, in list order.
  */
 record PendingCommit(TxnRequest request, List<Claim> claims, List<Change> changes) {
 
-    /** @param token the revision of the claim */
+    /** @param token the fencing token, which is the etcd revision at which this gateway claimed the slot */
     record Claim(int slot, long token) {}
 
     /**
-     * What it does in one namespace.
+     * The commit's effect on one namespace.
      *
-     * @param revision after the commit
-     * @param branch of that revision, which is this gateway's alone
+     * @param revision the namespace's revision after the commit
+     * @param branch the history branch (comparable to a PostgreSQL timeline) of that revision. Only this gateway writes
+     *     to that branch, so the branch identifies the writer.
      */
     record Change(NamespaceName namespace, long revision, long branch) {}
 
     /**
-     * What became of it.
+     * The outcome of the commit.
      *
-     * @param at the revision of etcd at which it took effect; 0: not known, since others have committed on top of it
-     * @param lost the slots for which this gateway decides no more
-     * @param refusal why it had no effect, as a sentence; empty: it had
+     * @param etcdRevision the etcd revision at which the commit took effect. The value is 0 if the commit failed, or if
+     *     a later commit has already replaced this one in etcd.
+     * @param lost the slots that this gateway no longer owns
+     * @param refusal the reason why the commit had no effect, or an empty string if it took effect
      */
-    record Outcome(long at, List<Integer> lost, String refusal) {
+    record Outcome(long etcdRevision, List<Integer> lost, String refusal) {
         boolean isCommitted() {
             return refusal.isEmpty();
         }
     }
 
     /**
-     * Sends it once.
+     * Sends the commit's etcd transaction once, without retrying.
      *
-     * @throws EtcdException if there was no answer; it says whether it had no effect for certain
+     * @throws EtcdException if the call failed; {@link EtcdException#isDefinite} is true if the call definitely had no
+     *     effect
      */
     Outcome attempt(Etcd etcd) throws IOException {
         TxnResponse response = etcd.txn(request);
@@ -70,10 +75,14 @@ record PendingCommit(TxnRequest request, List<Claim> claims, List<Change> change
                 }
             }
         }
-        return new Outcome(0, lost(response), "another gateway decides now");
+        return new Outcome(0, lost(response), "another gateway owns the namespace now");
     }
 
-    /** Returns the slots that others have claimed; all, if it was refused for another reason. */
+    /**
+     * Returns the slots that this gateway must give up after a failed transaction. These are the slots whose etcd keys
+     * no longer hold this gateway's ownership claim. If all claims are intact, the transaction must have conflicted
+     * with another commit, and the method returns every slot that this commit affects.
+     */
     private List<Integer> lost(TxnResponse response) {
         List<Integer> lost = new ArrayList<>();
         for (int i = 0; i < claims.size(); i++) {

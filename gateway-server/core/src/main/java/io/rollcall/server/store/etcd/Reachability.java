@@ -1,23 +1,27 @@
 package io.rollcall.server.store.etcd;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Set;
 
 /**
- * What a gateway reports of its links to the others, each named by the {@code host:port} of its port for peers.
+ * A gateway's report of which other gateways (its peers) it cannot communicate with. Each peer is identified by the
+ * {@code host:port} of its peer port.
  *
- * @param unreachable those that have not answered it for a while, or refuse it
- * @param withdrawn those whose certificate is on its revocation list
+ * @param unreachable the peers that have not responded for some time, or that reject requests from this gateway
+ * @param revoked the peers whose certificates are on this gateway's revocation list. The JSON field keeps its original
+ *     name, because existing records in etcd use that name.
  */
-public record Reachability(Set<String> unreachable, Set<String> withdrawn) {
-    /** It reaches all. */
+public record Reachability(
+        Set<String> unreachable, @JsonProperty("withdrawn") Set<String> revoked) {
+    /** The report of a gateway that can reach all of its peers. */
     public static final Reachability FULL = new Reachability(Set.of(), Set.of());
 
     public Reachability {
         unreachable = Set.copyOf(unreachable);
-        withdrawn = Set.copyOf(withdrawn);
+        revoked = Set.copyOf(revoked);
     }
 
     boolean isBroken(String address) {
-        return unreachable.contains(address) || withdrawn.contains(address);
+        return unreachable.contains(address) || revoked.contains(address);
     }
 }

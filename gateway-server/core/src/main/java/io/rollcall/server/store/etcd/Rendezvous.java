@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Distributes slots among gateways by rendezvous hashing: all gateways agree without asking each other, and only the slots of
- * a gateway that comes or goes change hands. Immutable.
+ * Distributes slots (groups of namespaces) among gateways by rendezvous hashing. All gateways compute the same result
+ * without communicating. When a gateway joins or leaves, only the slots that it gains or loses change owners.
+ * Immutable.
  */
 final class Rendezvous {
     private final List<String> gateways;
     private final List<List<String>> orders;
 
-    /** @param gateways their ids */
+    /** @param gateways the gateway ids */
     Rendezvous(int slots, List<String> gateways) {
         this.gateways = List.copyOf(gateways);
         this.orders = IntStream.range(0, slots)
@@ -26,11 +27,11 @@ final class Rendezvous {
                 .toList();
     }
 
-    boolean isOf(List<String> others) {
+    boolean hasGateways(List<String> others) {
         return gateways.equals(others);
     }
 
-    /** Returns the gateways in the order in which they are to decide for a slot. */
+    /** Returns the gateways in order of preference for owning a slot. */
     List<String> order(int slot) {
         return orders.get(slot);
     }
@@ -41,7 +42,7 @@ final class Rendezvous {
                     .digest((slot + " " + gateway).getBytes(StandardCharsets.UTF_8));
             return ByteBuffer.wrap(hash).getLong();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is unavailable, although every JDK must provide it", e);
         }
     }
 }

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows what all gateways write: one watch, in etcd's order. Tells the registry of commits, the {@link Slots} of
- * claims, and {@link Gateways} of who runs.
+ * Replicates the writes of all gateways through a single etcd watch, in revision order. This class passes commits to
+ * the registry, changes in namespace ownership to {@link Slots}, and gateway membership records to {@link Membership}.
  *
- * <p>Threads: reports come one at a time; the registry's writer reads and sets what it has committed itself.
+ * <p>Threading: watch callbacks are serialized. The registry's writer thread concurrently looks up each namespace's
+ * latest commit, and records the commits that this gateway makes.
  */
 final class Replica implements Etcd.Listener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replica.class);
@@ -27,24 +28,24 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final Slots slots;
-    private final Gateways gateways;
+    private final Membership gateways;
     private final StoredFormat format;
     private final Follower follower;
-    private final Map<NamespaceName, Last> commits = new ConcurrentHashMap<>();
-    private volatile Etcd.@Nullable Watching watching;
-    private volatile boolean isOver;
-    private volatile boolean wentBack;
+    private final Map<NamespaceName, LatestCommit> commits = new ConcurrentHashMap<>();
+    private volatile Etcd.@Nullable WatchHandle watchHandle;
+    private volatile boolean isClosed;
+    private volatile boolean isRolledBack;
     private volatile boolean isOutdated;
 
     /**
-     * The last commit of a namespace.
+     * The latest commit of a namespace.
      *
-     * @param at the revision of etcd
-     * @param revision of the namespace
+     * @param etcdRevision the etcd revision of the commit
+     * @param revision the namespace's revision after the commit
      */
-    private record Last(long at, long revision) {}
+    private record LatestCommit(long etcdRevision, long revision) {}
 
-    Replica(Etcd etcd, EtcdKeys keys, Slots slots, Gateways gateways, StoredFormat format, Follower follower) {
+    Replica(Etcd etcd, EtcdKeys keys, Slots slots, Membership gateways, StoredFormat format, Follower follower) {
         this.etcd = etcd;
         this.keys = keys;
         this.slots = slots;
@@ -53,16 +54,16 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         this.follower = follower;
     }
 
-    /** Begins to follow after a snapshot. */
-    void begin(Snapshot snapshot) {
-        take(snapshot);
-        slots.begin(snapshot.watched());
+    /** Applies a snapshot and starts watching from the next revision. */
+    void start(Snapshot snapshot) {
+        applySnapshot(snapshot);
+        slots.initialize(snapshot.watched());
         watch(snapshot.revision() + 1);
     }
 
-    private void take(Snapshot snapshot) {
+    private void applySnapshot(Snapshot snapshot) {
         for (KeyValue value : snapshot.watched()) {
-            NamespaceName namespace = keys.committed(value.getKey()).orElse(null);
+            NamespaceName namespace = keys.commitNamespace(value.getKey()).orElse(null);
             if (namespace != null) {
                 StoredNamespace stored = snapshot.namespaces().get(namespace);
                 if (stored != null) {
@@ -70,26 +71,32 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 }
             }
         }
-        snapshot.watched().forEach(format::take);
-        gateways.begin(snapshot.watched());
+        snapshot.watched().forEach(format::apply);
+        gateways.reset(snapshot.watched());
         gateways.reached(snapshot.revision());
     }
 
     private synchronized void watch(long from) {
-        if (!isOver) {
-            watching = etcd.watch(keys.watched(), from, this);
+        if (!isClosed) {
+            watchHandle = etcd.watch(keys.watched(), from, this);
         }
     }
 
-    /** Returns at which revision of etcd a namespace was last committed; 0: never. */
+    /** Returns the etcd revision of a namespace's latest commit, or 0 if the namespace has no commits. */
     long lastCommit(NamespaceName namespace) {
-        Last last = commits.get(namespace);
-        return last == null ? 0 : last.at();
+        LatestCommit last = commits.get(namespace);
+        return last == null ? 0 : last.etcdRevision();
     }
 
-    /** Takes a commit of this gateway, before or after the watch reports it. */
-    void committed(NamespaceName namespace, long at, long revision) {
-        commits.merge(namespace, new Last(at, revision), (known, own) -> known.at() > own.at() ? known : own);
+    /**
+     * Records a namespace's latest commit, unless a later one is already recorded. For this gateway's own commits, both
+     * the writer thread and the watch may call this method, in either order.
+     */
+    void committed(NamespaceName namespace, long etcdRevision, long revision) {
+        commits.merge(
+                namespace,
+                new LatestCommit(etcdRevision, revision),
+                (known, own) -> known.etcdRevision() > own.etcdRevision() ? known : own);
     }
 
     @Override
@@ -98,11 +105,11 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             try {
                 changed(event);
             } catch (StoredFormat.TooNewException e) {
-                retire(e);
+                stopAsOutdated(e);
                 return;
             } catch (IOException e) {
-                log.error("a commit in etcd cannot be read; everything is read again", e);
-                readAgain();
+                log.error("cannot read a commit from etcd; reloading the registry", e);
+                reload();
                 return;
             }
         }
@@ -111,33 +118,33 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private void changed(Event event) throws IOException {
         KeyValue value = event.getKv();
         ByteString key = value.getKey();
-        NamespaceName namespace = keys.committed(key).orElse(null);
+        NamespaceName namespace = keys.commitNamespace(key).orElse(null);
         gateways.reached(value.getModRevision());
         if (namespace != null) {
             if (event.getType() == Event.EventType.PUT) {
-                follow(namespace, value);
+                applyCommit(namespace, value);
             }
-        } else if (Requests.isWithin(keys.slots(), key)) {
+        } else if (Requests.hasPrefix(keys.slots(), key)) {
             slots.changed(event);
         } else if (key.equals(keys.meta())) {
-            stop("its registry has another id now");
+            stopAfterRollback("the registry id has changed");
         } else if (key.equals(keys.format())) {
-            StoredFormat.requireKnown(keys, List.of(value));
-            format.take(value);
+            StoredFormat.requireSupported(keys, List.of(value));
+            format.apply(value);
         } else {
             gateways.changed(event);
         }
     }
 
-    private void follow(NamespaceName namespace, KeyValue value) throws IOException {
-        Last known = commits.getOrDefault(namespace, new Last(0, 0));
-        if (value.getModRevision() <= known.at()) {
-            return; // this gateway's own, or reported twice
+    private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
+        LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
+        if (value.getModRevision() <= known.etcdRevision()) {
+            return; // already applied: this gateway made the commit, or the event is a duplicate
         }
         Commit commit = Commit.read(namespace, value.getValue());
         if (commit.firstRevision() > known.revision() + 1) {
-            throw new IOException(
-                    "revision " + commit.firstRevision() + " of " + namespace + " came after " + known.revision());
+            throw new IOException("the history of namespace " + namespace + " has a gap: received revision "
+                    + commit.firstRevision() + " after revision " + known.revision());
         }
         committed(namespace, value.getModRevision(), commit.revision());
         follower.committed(namespace, commit.branch(), commit.entries(NodeMap.empty()));
@@ -145,69 +152,71 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     @Override
     public void compacted(long revision) {
-        log.warn("this gateway was away for longer than etcd keeps its history; everything is read again");
-        readAgain();
+        log.warn("etcd compacted revisions that this gateway had not yet received; reloading the registry");
+        reload();
     }
 
-    /** Begins anew. Waits until etcd can be read. */
-    private void readAgain() {
-        Etcd.Watching before = watching;
+    /** Reloads everything from a new snapshot and restarts the watch. Retries until etcd is readable. */
+    private void reload() {
+        Etcd.WatchHandle before = watchHandle;
         if (before != null) {
             before.close();
         }
-        while (!isOver) {
+        while (!isClosed) {
             try {
                 Snapshot snapshot = Snapshot.read(etcd, keys);
-                take(snapshot);
+                applySnapshot(snapshot);
                 follower.reloaded(snapshot.namespaces());
-                slots.read(snapshot.watched(), snapshot.revision());
+                slots.resync(snapshot.watched(), snapshot.revision());
                 watch(snapshot.revision() + 1);
                 return;
             } catch (StoredFormat.TooNewException e) {
-                retire(e);
+                stopAsOutdated(e);
             } catch (IOException e) {
-                log.warn("etcd cannot be read; it is tried again", e);
-                Pauses.second();
+                log.warn("cannot read from etcd; retrying", e);
+                RetryDelay.sleepOneSecond();
             }
         }
     }
 
     @Override
-    public void wentBack(long revision) {
-        stop("it is at revision " + revision + ", before what this gateway has seen");
+    public void rolledBack(long revision) {
+        stopAfterRollback("etcd is at revision " + revision + ", but this gateway has already seen a higher revision");
     }
 
-    private void stop(String why) {
-        wentBack = true;
+    private void stopAfterRollback(String reason) {
+        isRolledBack = true;
         slots.abandon();
-        log.error(
-                "etcd was put back to an earlier state ({}); this gateway changes nothing until it is started again",
-                why);
+        log.error("etcd was rolled back ({}); this gateway makes no more changes until it is restarted", reason);
     }
 
-    /** The others have moved to a newer format while this gateway was off the record. */
-    private void retire(StoredFormat.TooNewException why) {
+    /**
+     * Stops replicating, because the other gateways have switched to a storage format that this version cannot read.
+     * Gateways normally wait until every gateway supports a new format. However, the others overlook this gateway while
+     * its membership record is missing from etcd.
+     */
+    private void stopAsOutdated(StoredFormat.TooNewException cause) {
         isOutdated = true;
         slots.abandon();
         close();
-        log.error("this gateway follows and changes nothing any more: {}", why.getMessage());
+        log.error("this gateway has stopped replicating and writing: {}", cause.getMessage());
     }
 
-    /** Returns whether the registry has a format now that this version does not read. */
+    /** Returns whether the registry has switched to a storage format that this gateway version cannot read. */
     boolean isOutdated() {
         return isOutdated;
     }
 
-    /** Returns whether etcd was put back to an earlier state since this gateway began. */
-    boolean hasGoneBack() {
-        return wentBack;
+    /** Returns whether etcd was rolled back since this gateway started. */
+    boolean isRolledBack() {
+        return isRolledBack;
     }
 
     @Override
     public synchronized void close() {
-        isOver = true;
-        if (watching != null) {
-            watching.close();
+        isClosed = true;
+        if (watchHandle != null) {
+            watchHandle.close();
         }
     }
 }

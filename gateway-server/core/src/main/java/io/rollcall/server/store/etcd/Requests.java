@@ -7,7 +7,7 @@ import io.rollcall.etcd.PutRequest;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RequestOp;
 
-/** Builds parts of requests to etcd. */
+/** Factory methods for the parts of etcd requests. */
 final class Requests {
     private Requests() {}
 
@@ -15,23 +15,23 @@ final class Requests {
         return RangeRequest.newBuilder().setKey(key).build();
     }
 
-    /** All keys with a prefix. */
+    /** Returns a request for all keys with a prefix. */
     static RangeRequest.Builder all(ByteString prefix) {
-        return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(end(prefix));
+        return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(rangeEnd(prefix));
     }
 
-    /** Returns the first key after those with a prefix, which does not end with the byte 255. */
-    static ByteString end(ByteString prefix) {
+    /** Returns the exclusive end of the key range that covers a prefix. The prefix must not end with the byte 255. */
+    static ByteString rangeEnd(ByteString prefix) {
         byte[] end = prefix.toByteArray();
         end[end.length - 1]++;
         return ByteString.copyFrom(end);
     }
 
-    static boolean isWithin(ByteString prefix, ByteString key) {
+    static boolean hasPrefix(ByteString prefix, ByteString key) {
         return key.startsWith(prefix);
     }
 
-    /** @param lease with which the key ends; 0: none */
+    /** @param lease the lease to attach the key to, or 0 for none */
     static RequestOp put(ByteString key, ByteString value, long lease) {
         return RequestOp.newBuilder()
                 .setRequestPut(
@@ -49,12 +49,17 @@ final class Requests {
         return RequestOp.newBuilder().setRequestRange(get(key)).build();
     }
 
-    static Compare isThere(ByteString key) {
-        return isAt(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
+    static Compare exists(ByteString key) {
+        return hasModRevision(key, 0).toBuilder()
+                .setResult(Compare.CompareResult.GREATER)
+                .build();
     }
 
-    /** The key was last changed at that revision; 0: it is not there. */
-    static Compare isAt(ByteString key, long revision) {
+    /**
+     * Returns a comparison that holds if the key has the given mod revision. Revision 0 means that the key does not
+     * exist.
+     */
+    static Compare hasModRevision(ByteString key, long revision) {
         return Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.MOD)
                 .setKey(key)

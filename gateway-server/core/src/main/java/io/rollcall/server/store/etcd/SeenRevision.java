@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /**
- * What a gateway remembers of etcd in its data directory: its own id there, and the latest revision that it has seen. An
- * etcd that was restored to an earlier moment hands out the same revisions again; its cluster id does not tell.
+ * A file in the data directory that records this gateway's id and the latest etcd revision that the gateway has seen.
+ * The gateway uses this revision to detect that etcd was restored from a snapshot. A restored etcd reuses revision
+ * numbers, and the etcd cluster id does not reveal the restore.
  *
- * <p>Thread-safe; used by one process ({@link io.rollcall.server.store.DataDirectory}).
+ * <p>Thread-safe. The lock of {@link io.rollcall.server.store.DataDirectory} ensures that only one process uses the
+ * file.
  */
 public final class SeenRevision {
     static final String FILE = "etcd.json";
@@ -25,8 +27,8 @@ public final class SeenRevision {
 
     /**
      * @param gateway this gateway's id
-     * @param registry the registry's; empty: none was seen yet
-     * @param revision of etcd
+     * @param registry the registry id, or an empty string if none has been seen yet
+     * @param revision the latest etcd revision seen
      */
     record Seen(String gateway, String registry, long revision) {}
 
@@ -36,64 +38,71 @@ public final class SeenRevision {
     }
 
     /**
-     * Reads the file, or begins one with a new id.
+     * Reads the file, or creates it with a new gateway id.
      *
-     * @param directory locked by the caller
-     * @throws IOException if it cannot be read or written; the message says what to do
+     * @param directory the data directory, which the caller must have locked
+     * @throws IOException if the file cannot be read or written; the message explains what to do
      */
     public static SeenRevision in(Path directory, SecureRandom random) throws IOException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
-            SeenRevision fresh = new SeenRevision(file, new Seen(RegistryIds.fresh(random), "", 0));
-            fresh.write();
-            return fresh;
+            SeenRevision created = new SeenRevision(file, new Seen(RegistryIds.newId(random), "", 0));
+            created.write();
+            return created;
         }
         try {
             String text = Files.readString(file).strip();
-            return new SeenRevision(file, Sealed.read(ROW, "", 0, ByteString.copyFromUtf8(text)));
+            return new SeenRevision(file, ChecksummedValue.read(ROW, "", 0, ByteString.copyFromUtf8(text)));
         } catch (IOException e) {
             throw new IOException(
                     file + " is damaged (" + e.getMessage()
-                            + "); if etcd was not restored to an earlier moment since, delete it and start again",
+                            + "); delete the file and restart the gateway. If etcd was restored from a snapshot,"
+                            + " run scripts/adopt-restore before you restart the gateway",
                     e);
         }
     }
 
-    /** One that remembers nothing, for tests. */
+    /** Returns an instance for a gateway that has never connected to a registry. Intended for tests. */
     static SeenRevision of(String gateway) {
         return new SeenRevision(Path.of(FILE), new Seen(gateway, "", 0));
     }
 
-    /** Returns this gateway's id, the same at each start from this directory. */
+    /** Returns this gateway's id, which is stable across restarts with the same data directory. */
     public String gateway() {
         return seen.gateway();
     }
 
     /**
-     * Call it if etcd has no registry: a new one would let clusters be founded again.
+     * Checks that this gateway may create a new registry after finding none in etcd. If this gateway has used a
+     * registry before, then that registry has been lost. Silently replacing the lost registry would let tenants'
+     * clusters bootstrap a second time.
      *
-     * @throws IOException if this gateway has seen one
+     * @throws IOException if this gateway has seen a registry before
      */
-    void requireNone(String prefix) throws IOException {
+    void requireNoRegistrySeen(String prefix) throws IOException {
         if (!seen.registry().isEmpty()) {
-            throw new IOException(
-                    "etcd has no registry under " + prefix + ", and this gateway has seen " + seen.registry()
-                            + " there; see whether etcd-endpoints and etcd-prefix are right, and restore etcd if it has lost its"
-                            + " data. To begin with an empty registry, delete " + file);
+            throw new IOException("etcd has no registry under " + prefix
+                    + ", but this gateway previously used registry " + seen.registry()
+                    + " under that prefix; check etcd-endpoints and etcd-prefix, and restore etcd if it has lost its"
+                    + " data. To start with an empty registry, delete " + file);
         }
     }
 
-    /** @throws IOException if etcd is at an earlier revision of the same registry than this gateway has seen */
-    void require(String registry, long revision) throws IOException {
+    /**
+     * @throws IOException if this gateway has seen the same registry at a higher revision, which means that etcd was
+     *     rolled back
+     */
+    void requireNotRolledBack(String registry, long revision) throws IOException {
         if (registry.equals(seen.registry()) && revision < seen.revision()) {
-            throw new IOException("etcd holds an older copy of the registry than this gateway has seen (revision "
-                    + revision + ", seen: " + seen.revision()
-                    + "); if it was restored on purpose, run scripts/adopt-restore once, and start all gateways again");
+            throw new IOException(
+                    "etcd holds an older copy of the registry than this gateway has seen (etcd is at revision "
+                            + revision + ", but this gateway has seen revision " + seen.revision()
+                            + "); if etcd was restored intentionally, run scripts/adopt-restore once and restart all gateways");
         }
     }
 
-    /** Keeps a later revision. */
-    public synchronized void reached(String registry, long revision) throws IOException {
+    /** Persists the given revision if it is higher than the stored one or belongs to another registry. */
+    public synchronized void update(String registry, long revision) throws IOException {
         if (!registry.equals(seen.registry()) || revision > seen.revision()) {
             seen = new Seen(seen.gateway(), registry, revision);
             write();
@@ -101,11 +110,11 @@ public final class SeenRevision {
     }
 
     private void write() throws IOException {
-        Path fresh = file.resolveSibling(FILE + ".new");
-        Files.deleteIfExists(fresh);
-        OwnerOnly.createFile(fresh);
-        Files.writeString(fresh, Sealed.write(ROW, "", 0, seen).toStringUtf8() + "\n");
-        DurableFiles.force(fresh);
-        DurableFiles.replace(fresh, file);
+        Path tempFile = file.resolveSibling(FILE + ".new");
+        Files.deleteIfExists(tempFile);
+        OwnerOnly.createFile(tempFile);
+        Files.writeString(tempFile, ChecksummedValue.write(ROW, "", 0, seen).toStringUtf8() + "\n");
+        DurableFiles.force(tempFile);
+        DurableFiles.replace(tempFile, file);
     }
 }

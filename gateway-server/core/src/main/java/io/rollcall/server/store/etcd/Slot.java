@@ -11,23 +11,30 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the {@link Slots}: a key of etcd under which the gateway that decides has its claim. The key ends with that
- * gateway's lease.
+ * One of the {@link Slots}, each of which is a group of namespaces with a single owner. A gateway claims a slot by
+ * writing the gateway id to the slot's etcd key and attaching the key to the gateway's etcd lease.
  *
  * <pre>
- *   vacant ──claim──▶ claimed ──the watch reports it──▶ decides ──lease lost, or claim gone──▶ vacant, or another's
- *      ▲                                                   │
- *      └───────────────── freed ◀──── leaves ──────────────┘
+ *   vacant  -> claimed   this gateway writes its claim
+ *   claimed -> owned     this gateway's etcd watch delivers that claim
+ *   owned   -> demoted   this gateway stops acting as the owner, in order to hand the slot over
+ *   demoted -> vacant    this gateway releases its claim
+ *   owned   -> vacant    this gateway loses its etcd lease or its claim; another gateway may then claim the slot
  * </pre>
  *
- * A gateway decides only once its own claim has come back through the watch: by then it has followed everything that was
- * committed before, and every later commit of another gateway fails, since it names an older claim. So nothing depends on
- * etcd's keeping a lease for its whole time, which versions before 3.4.31 and 3.5.13 do not always do.
+ * A gateway becomes the owner only when its etcd watch delivers the gateway's own claim. At that point the gateway has
+ * applied every earlier commit. The previous owner can no longer commit, because each commit is conditional on the
+ * committer's claim. Safety therefore does not depend on etcd honoring a lease's full TTL, which versions before 3.4.31
+ * and 3.5.13 do not always do.
  *
- * <p>Thread-safe. Times are on the monotonic clock.
+ * <p>Thread-safe. All times are nanoseconds on the monotonic clock.
  */
 final class Slot {
-    /** The value that a gateway leaves which lets go when no other acknowledges heartbeats any more, itself included. */
+    /**
+     * The value that marks a slot as cleanly released. An owner writes this value only when all gateways have
+     * definitely stopped acknowledging heartbeats from the slot's nodes. The next owner then does not need to extend
+     * the leases of those nodes.
+     */
     private static final ByteString RELEASED = ByteString.copyFromUtf8("released");
 
     private final Etcd etcd;
@@ -37,31 +44,37 @@ final class Slot {
     private final SlotRules rules;
     private final Executor background;
 
-    private @Nullable KeyValue claim; // guarded by this, like what follows
-    /** At which revision the key was last written; 0: it is not there. */
-    private long writtenAt;
-    /** Whether it is certain that the gateway before acknowledges no heartbeats any more. */
+    private @Nullable KeyValue claim; // this object's lock guards this field and the following ones
+    /** The etcd mod revision of the slot's key, or 0 if the key does not exist. */
+    private long modRevision;
+    /** Whether the previous owner has definitely stopped acknowledging heartbeats. */
     private boolean isReleased;
 
     private long vacantSince;
-    private long reportedAt;
-    private @Nullable SlotTenure tenure;
-    /** What replaces this gateway's claim, which it has given up; null: nothing does. */
-    private @Nullable RequestOp successor;
-    /** Whether etcd has answered to a move from this value: the watch tells what became of the key. */
-    private boolean isMoved;
+    private long lastEventRevision;
+    private @Nullable SlotOwnership ownership;
+    /** The operation that releases this gateway's claim after a demotion, or null if no release is pending. */
+    private @Nullable RequestOp pendingRelease;
+    /**
+     * Whether this gateway has tried to claim or release the slot, and is now waiting for the etcd watch to deliver the
+     * key's new value. No further update is sent while this flag is set.
+     */
+    private boolean isAwaitingEvent;
 
-    /** A change of the key that takes effect only if nobody has changed it meanwhile. */
-    record Move(Slot slot, Compare condition, RequestOp effect) {}
+    /** A compare-and-swap on the slot's key. */
+    record Update(Slot slot, Compare condition, RequestOp effect) {}
 
-    /** What a change of the key means for this gateway. */
-    record Turn(Optional<SlotTenure> ended, Optional<SlotTenure> begun) {
-        static final Turn NONE = new Turn(Optional.empty(), Optional.empty());
+    /**
+     * Describes how a change to the slot's key affects this gateway. {@code ended} is present if this gateway stopped
+     * owning the slot, and {@code gained} is present if this gateway became the owner.
+     */
+    record Transition(Optional<SlotOwnership> ended, Optional<SlotOwnership> gained) {
+        static final Transition NONE = new Transition(Optional.empty(), Optional.empty());
     }
 
     /**
      * @param gateway this gateway's id
-     * @param background may wait for etcd
+     * @param background an executor whose tasks may block on etcd
      */
     Slot(Etcd etcd, ByteString key, String gateway, GatewayLease lease, SlotRules rules, Executor background) {
         this.etcd = etcd;
@@ -73,88 +86,111 @@ final class Slot {
     }
 
     /**
-     * Takes the key as it is when the watch begins.
+     * Resets the slot's state to match the given value of the slot's etcd key.
      *
-     * @param value null: it is not there
+     * @param value the key's value, or null if the key does not exist
      */
-    synchronized void begin(@Nullable KeyValue value, long now) {
+    synchronized void reset(@Nullable KeyValue value, long now) {
         isReleased = value != null && value.getValue().equals(RELEASED);
         claim = isReleased ? null : value;
-        writtenAt = value == null ? 0 : value.getModRevision();
+        modRevision = value == null ? 0 : value.getModRevision();
         vacantSince = now;
-        successor = null;
-        isMoved = false;
+        pendingRelease = null;
+        isAwaitingEvent = false;
     }
 
-    /** Takes a change of the key. Everything that was committed before must have been followed. */
-    synchronized Turn changed(Event event, long now) {
+    /**
+     * Applies a watch event for the slot's key. The caller must already have applied all commits that precede the event
+     * in etcd's history.
+     */
+    synchronized Transition changed(Event event, long now) {
         KeyValue value = event.getKv();
-        if (value.getModRevision() <= reportedAt) {
-            return Turn.NONE;
+        if (value.getModRevision() <= lastEventRevision) {
+            return Transition.NONE;
         }
-        reportedAt = value.getModRevision();
+        lastEventRevision = value.getModRevision();
         Duration credit = credit();
-        begin(event.getType() == Event.EventType.PUT ? value : null, now);
-        Optional<SlotTenure> ended = endTenure();
-        GatewayLease.Granted own = lease.present();
+        reset(event.getType() == Event.EventType.PUT ? value : null, now);
+        Optional<SlotOwnership> ended = demote();
+        GatewayLease.Granted own = lease.current();
         if (claim != null && claim.getLease() == own.id()) {
-            tenure = new SlotTenure(etcd, key, writtenAt, now, credit, own, background);
+            ownership = new SlotOwnership(etcd, key, modRevision, now, credit, own, background);
         }
-        return new Turn(ended, Optional.ofNullable(tenure));
+        return new Transition(ended, Optional.ofNullable(ownership));
     }
 
-    /** For how long the gateway before may have acknowledged heartbeats after its last answered sign of life. */
+    /**
+     * Returns the extra time that a new owner must add to node leases. The result is the longest time for which the
+     * previous owner may still acknowledge heartbeats, or zero if the slot was cleanly released.
+     */
     private Duration credit() {
-        Duration longest = rules.longestCover();
-        return isReleased ? Duration.ZERO : longest.plus(longest.dividedBy(50)); // clocks run at different rates
+        Duration ackWindow = rules.maxAckWindow();
+        return isReleased ? Duration.ZERO : ackWindow.plus(ackWindow.dividedBy(50)); // 2% margin for clock drift
     }
 
-    /** Acknowledges and commits nothing more. Returns the tenure that has ended; empty: this gateway did not decide. */
-    synchronized Optional<SlotTenure> endTenure() {
-        SlotTenure ended = tenure;
-        tenure = null;
+    /**
+     * Ends this gateway's ownership of the slot, so that the gateway stops acknowledging heartbeats and committing.
+     * Returns the ownership that ended, or empty if this gateway was not the owner.
+     */
+    synchronized Optional<SlotOwnership> demote() {
+        SlotOwnership ended = ownership;
+        ownership = null;
         if (ended != null) {
             ended.end();
         }
         return Optional.ofNullable(ended);
     }
 
-    /** Gives up this gateway's claim, unless it is gone already. Call it when no commit of that tenure begins any more. */
-    synchronized void leave(SlotTenure ended, long now) {
-        if (writtenAt == ended.number()) {
-            successor = ended.isCreditOver(now) ? Requests.put(key, RELEASED, 0) : Requests.delete(key);
+    /**
+     * Schedules the release of this gateway's claim on the slot, unless etcd no longer holds that claim. Call this
+     * method only when the gateway can no longer start a commit for the slot.
+     */
+    synchronized void scheduleRelease(SlotOwnership ended, long now) {
+        if (modRevision == ended.number()) {
+            pendingRelease = ended.hasCreditElapsed(now) ? Requests.put(key, RELEASED, 0) : Requests.delete(key);
         }
     }
 
-    /** Returns what frees the slot, if this gateway has given up its claim. */
-    synchronized Optional<Move> freeing() {
-        return successor == null || isMoved ? Optional.empty() : Optional.of(move(successor));
-    }
-
-    /** Returns what claims the slot for this gateway, if it has been vacant for that long. */
-    synchronized Optional<Move> claiming(long now, Duration vacantFor) {
-        long own = lease.present().id();
-        return claim != null || isMoved || own == 0 || now - vacantSince < vacantFor.toNanos()
+    /** Returns the update that releases the slot, if a release is pending. */
+    synchronized Optional<Update> releaseUpdate() {
+        return pendingRelease == null || isAwaitingEvent
                 ? Optional.empty()
-                : Optional.of(move(Requests.put(key, gateway, own)));
+                : Optional.of(compareAndSwap(pendingRelease));
     }
 
-    private Move move(RequestOp effect) {
-        return new Move(this, Requests.isAt(key, writtenAt), effect);
+    /**
+     * Returns the update that claims the slot for this gateway, if the slot has been vacant for at least the given
+     * time.
+     */
+    synchronized Optional<Update> claimUpdate(long now, Duration vacantFor) {
+        long own = lease.current().id();
+        return claim != null || isAwaitingEvent || own == 0 || now - vacantSince < vacantFor.toNanos()
+                ? Optional.empty()
+                : Optional.of(compareAndSwap(Requests.put(key, gateway, own)));
     }
 
-    /** Etcd has answered to a move, whether it took effect or others were first. */
-    synchronized void moved(Move answered) {
-        isMoved |= answered.condition().getModRevision() == writtenAt;
+    private Update compareAndSwap(RequestOp effect) {
+        return new Update(this, Requests.hasModRevision(key, modRevision), effect);
     }
 
-    /** Returns the revision of this gateway's claim, which each of its commits names; 0: it does not decide. */
+    /**
+     * Records that etcd has responded to an update, so the slot now waits for a watch event. An event arrives even if
+     * the compare-and-swap failed, because a failure means that another write changed the key first.
+     */
+    synchronized void onResponse(Update update) {
+        isAwaitingEvent |= update.condition().getModRevision() == modRevision;
+    }
+
+    /**
+     * Returns the fencing token for commits, or 0 if this gateway does not own the slot. The token is the etcd revision
+     * at which this gateway claimed the slot.
+     */
     synchronized long token() {
-        return tenure == null ? 0 : tenure.number();
+        return ownership == null ? 0 : ownership.number();
     }
 
-    /** Returns the id of the gateway that decides; empty: none. */
-    synchronized String decider() {
+    /** Returns the id of the owner, or an empty string if the slot is vacant. */
+    synchronized String owner() {
         return claim == null ? "" : claim.getValue().toStringUtf8();
     }
 }

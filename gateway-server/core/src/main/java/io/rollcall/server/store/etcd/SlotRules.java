@@ -3,25 +3,27 @@ package io.rollcall.server.store.etcd;
 import java.time.Duration;
 
 /**
- * How gateways divide the right to decide among themselves. The same for all that share a store.
+ * The parameters that govern the ownership of slots. A slot is a group of namespaces that one gateway owns. The
+ * parameters must be the same on all gateways that share a store.
  *
- * @param slots among which the namespaces are divided
- * @param ttl the silence after which others take over from a gateway; whole seconds
- * @param grace for how much longer than that a gateway acknowledges heartbeats which etcd does not answer
- * @param beforeAShare how long a gateway must have run before others hand over to it: one that keeps failing would move slots
- *     to and fro
+ * @param slots the number of slots among which the namespaces are divided
+ * @param ttl the TTL of a gateway's etcd lease, after which other gateways take over; a whole number of seconds
+ * @param grace the extra time after the TTL during which a gateway keeps acknowledging nodes' heartbeats if etcd is not
+ *     responding
+ * @param rebalanceDelay how long a gateway must have been running before slots are handed over to it, so that a
+ *     crash-looping gateway does not move slots back and forth
  */
-public record SlotRules(int slots, Duration ttl, Duration grace, Duration beforeAShare) {
+public record SlotRules(int slots, Duration ttl, Duration grace, Duration rebalanceDelay) {
     private static final int SLOTS = 64;
-    private static final int LEASES_BEFORE_A_SHARE = 6;
+    private static final int REBALANCE_DELAY_TTLS = 6;
 
-    /** Returns the rules of gateways with these settings. */
+    /** Returns the rules for the given lease TTL and grace period. */
     public static SlotRules of(Duration ttl, Duration grace) {
-        return new SlotRules(SLOTS, ttl, grace, ttl.multipliedBy(LEASES_BEFORE_A_SHARE));
+        return new SlotRules(SLOTS, ttl, grace, ttl.multipliedBy(REBALANCE_DELAY_TTLS));
     }
 
-    /** Returns for how long after its last answered sign of life a gateway may acknowledge heartbeats. */
-    Duration longestCover() {
+    /** Returns how long a gateway may keep acknowledging nodes' heartbeats after it last renewed its etcd lease. */
+    Duration maxAckWindow() {
         return ttl.plus(grace);
     }
 }

@@ -4,8 +4,8 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.Tenure;
-import io.rollcall.server.store.etcd.Slot.Move;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.store.etcd.Slot.Update;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,34 +24,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who decides: the namespaces are divided among {@link Slot}s, each of which one gateway claims.
+ * Manages namespace ownership. Namespaces are hashed into groups called slots ({@link Slot}), and each slot is claimed
+ * by one gateway. For example:
  *
- * <pre>
- *   alpha, delta ──▶ slot 3  ──▶ gateway a            a begins alone: all slots are its own
- *   beta         ──▶ slot 17 ──▶ gateway b            b joins: 30 s later a hands over b's share, one slot at a time
- *   gamma        ──▶ slot 40 ──▶ gateway a            a ends or dies: b takes what is vacant
- * </pre>
+ * <ol>
+ * <li>Gateway A starts first and claims all slots.
+ * <li>Gateway B joins. After 30 s, A hands over the slots for which B is the preferred owner, one slot at a time.
+ * <li>A stops or crashes, and B claims the vacant slots.
+ * </ol>
  *
- * {@link Shares} says whose turn it is, and {@link PartialPartition} whether this gateway must leave all to others.
+ * {@link SlotAssignment} determines the preferred owner of each slot, and {@link PartialPartition} determines whether
+ * this gateway must release all of its slots.
  *
- * <p>Threads: {@link #tick} on one, {@link #changed} on that of the watch, the rest on any.
+ * <p>Threading: {@link #tick} must be called from one thread, and {@link #changed} from the watch thread. The other
+ * methods may be called from any thread.
  */
 final class Slots {
     private static final Logger log = LoggerFactory.getLogger(Slots.class);
 
-    /** Etcd takes 128 operations in a transaction. */
-    private static final int MOVES_AT_ONCE = 64;
+    /** The maximum number of slot updates per etcd transaction. By default, etcd allows 128 operations in one. */
+    private static final int UPDATES_PER_TXN = 64;
 
-    /** Slots change hands one by one, which would log a line for each. */
-    private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
+    /**
+     * The minimum interval between log messages about the number of owned slots. Without this limit, rebalancing would
+     * log one line for each slot that moves.
+     */
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
 
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final String gateway;
     private final GatewayLease lease;
     private final SlotRules rules;
-    private final Gateways gateways;
-    private final Shares shares;
+    private final Membership gateways;
+    private final SlotAssignment assignment;
     private final PartialPartition partition;
     private final LongSupplier nanos;
     private final Executor background;
@@ -59,26 +65,32 @@ final class Slots {
     private final List<Slot> slots;
 
     private volatile boolean isLeaving;
-    private volatile boolean isOver;
-    /** The slot that was handed over last; -1: another gateway has it. Of the ticks alone, like what follows. */
+    private volatile boolean isClosed;
+    /**
+     * The slot that is being handed over, or -1 if there is none. This field and the following fields are accessed only
+     * by {@link #tick}.
+     */
     private int handedOver = -1;
 
-    private long sharesFrom;
-    private int told;
-    private long toldAt;
+    private long nextRebalanceAt;
+    private int loggedCount;
+    private long loggedAt;
 
-    /** Learns for which slots this gateway decides. */
+    /** Receives a callback when this gateway is promoted to owner of a slot or demoted to standby. */
     interface Listener {
-        void decides(int slot, Tenure tenure);
+        void promoted(int slot, Ownership ownership);
 
-        /** @return completes once this gateway begins no commit there any more */
-        CompletableFuture<Void> standsBy(int slot);
+        /**
+         * @return a future that completes once this gateway can no longer start a commit for any of the slot's
+         *     namespaces
+         */
+        CompletableFuture<Void> demoted(int slot);
     }
 
     /**
      * @param gateway this gateway's id
      * @param nanos the monotonic clock
-     * @param background may wait for etcd
+     * @param background an executor whose tasks may block on etcd
      */
     Slots(
             SlotRules rules,
@@ -86,7 +98,7 @@ final class Slots {
             EtcdKeys keys,
             String gateway,
             GatewayLease lease,
-            Gateways gateways,
+            Membership gateways,
             LongSupplier nanos,
             Executor background,
             Listener listener) {
@@ -96,51 +108,52 @@ final class Slots {
         this.lease = lease;
         this.rules = rules;
         this.gateways = gateways;
-        this.shares = new Shares(rules, gateway, gateways);
+        this.assignment = new SlotAssignment(rules, gateway, gateways);
         this.partition = new PartialPartition(gateway);
         this.nanos = nanos;
         this.background = background;
         this.listener = listener;
-        this.sharesFrom = nanos.getAsLong();
+        this.nextRebalanceAt = nanos.getAsLong();
         this.slots = IntStream.range(0, rules.slots())
                 .mapToObj(slot -> new Slot(etcd, keys.slot(slot), gateway, lease, rules, background))
                 .toList();
     }
 
     /**
-     * Frees the slots that an earlier process of this gateway still holds. Call it first, while this process alone may use the
-     * gateway's id.
+     * Releases the slots that an earlier process of this gateway still holds. Call this method at startup, when no
+     * other process can be using the gateway's id.
      *
-     * <p>The next claims get their credit all the same: the process may have claimed them just before it ended, while the
-     * gateway before it still acknowledged heartbeats.
+     * <p>The slots are not marked as cleanly released, so their next owners add the maximum extra time
+     * ({@link Ownership#credit}) to node leases. This is necessary because the earlier process may have taken a slot
+     * over from another gateway just before exiting. That other gateway may still be acknowledging heartbeats.
      */
-    static void freeOwn(Etcd etcd, EtcdKeys keys, String gateway) throws EtcdException {
+    static void releaseStaleClaims(Etcd etcd, EtcdKeys keys, String gateway) throws EtcdException {
         List<Long> leases = etcd.range(Requests.all(keys.slots()).build()).getKvsList().stream()
                 .filter(value -> value.getValue().toStringUtf8().equals(gateway))
                 .map(KeyValue::getLease)
                 .distinct()
                 .toList();
-        for (long earlier : leases) {
-            etcd.revoke(earlier);
+        for (long staleLease : leases) {
+            etcd.revoke(staleLease);
         }
     }
 
-    /** Returns the slot of a namespace, which never changes. */
+    /** Returns the number of the slot to which a namespace belongs. A namespace always maps to the same slot. */
     int of(NamespaceName namespace) {
         CRC32C hash = new CRC32C();
         hash.update(namespace.value().getBytes(StandardCharsets.UTF_8));
         return (int) (hash.getValue() % slots.size());
     }
 
-    /** Takes the keys as they are when the watch begins. */
-    void begin(List<KeyValue> watched) {
+    /** Initializes the slots from a snapshot of the watched keys, taken just before the etcd watch starts. */
+    void initialize(List<KeyValue> watched) {
         Map<Integer, KeyValue> claims = claims(watched);
         long now = nanos.getAsLong();
-        IntStream.range(0, slots.size()).forEach(slot -> slots.get(slot).begin(claims.get(slot), now));
+        IntStream.range(0, slots.size()).forEach(slot -> slots.get(slot).reset(claims.get(slot), now));
     }
 
-    /** Takes the keys as they are after changes that could not be followed. */
-    void read(List<KeyValue> watched, long revision) {
+    /** Updates the slots from a new snapshot, after the watch has missed events. */
+    void resync(List<KeyValue> watched, long revision) {
         Map<Integer, KeyValue> claims = claims(watched);
         for (int slot = 0; slot < slots.size(); slot++) {
             KeyValue claim = claims.get(slot);
@@ -158,42 +171,51 @@ final class Slots {
     private Map<Integer, KeyValue> claims(List<KeyValue> watched) {
         Map<Integer, KeyValue> claims = new HashMap<>();
         watched.stream()
-                .filter(value -> Requests.isWithin(keys.slots(), value.getKey()))
+                .filter(value -> Requests.hasPrefix(keys.slots(), value.getKey()))
                 .forEach(value -> claims.put(keys.slotNumber(value.getKey()), value));
         return claims;
     }
 
-    /** Takes a change of a slot's key. Everything that was committed before must have been followed. */
+    /**
+     * Applies a watch event for a slot's key. The caller must already have applied all commits that precede the event
+     * in etcd's history.
+     */
     void changed(Event event) {
         changed(keys.slotNumber(event.getKv().getKey()), event);
     }
 
-    /** Under one lock with {@link #giveUp}: the listener must hear of turns in their order. */
+    /**
+     * Applies an event to one slot and notifies the listener. This method and {@link #demoteSlot} are both
+     * synchronized, so that the listener receives promotions and demotions in order.
+     */
     private synchronized void changed(int slot, Event event) {
-        if (!isOver) {
-            Slot.Turn turn = slots.get(slot).changed(event, nanos.getAsLong());
-            if (turn.ended().isPresent()) {
-                var unused = listener.standsBy(slot);
+        if (!isClosed) {
+            Slot.Transition transition = slots.get(slot).changed(event, nanos.getAsLong());
+            if (transition.ended().isPresent()) {
+                var unused = listener.demoted(slot);
             }
-            turn.begun().ifPresent(begun -> listener.decides(slot, begun));
+            transition.gained().ifPresent(gained -> listener.promoted(slot, gained));
         }
     }
 
-    /** Keeps the lease alive, claims what is vacant, and shares with others. Call it several times a second; waits for etcd. */
+    /**
+     * Keeps this gateway's etcd lease alive, claims vacant slots and rebalances slots among the gateways. Call this
+     * method several times per second. Blocks while it calls etcd.
+     */
     void tick() throws EtcdException {
-        if (isOver) {
+        if (isClosed) {
             return;
         }
         partition.update(gateways.all(), nanos.getAsLong());
         if (!lease.tick() || !isCandidate()) {
             var unused = handOver(all());
         }
-        free();
+        release();
         if (isCandidate()) {
             claim();
-            share();
+            rebalance();
         }
-        tell();
+        logOwnedCount();
     }
 
     private boolean isCandidate() {
@@ -204,38 +226,50 @@ final class Slots {
         return partition.hasSteppedDown();
     }
 
-    /** A commit has found another claim, or another commit: this gateway stops deciding before the watch reports why. */
+    /**
+     * Gives up a slot. This method is called when a commit has failed because another gateway claimed the slot or
+     * committed to one of the slot's namespaces. This gateway stops acting as the owner immediately, without waiting
+     * for the etcd watch to report the other gateway's write.
+     */
     void lose(int slot) {
         var unused = handOver(List.of(slot));
     }
 
     private void claim() throws EtcdException {
         long now = nanos.getAsLong();
-        List<Move> moves = new ArrayList<>();
+        List<Update> updates = new ArrayList<>();
         for (int slot = 0; slot < slots.size(); slot++) {
-            if (slots.get(slot).decider().isEmpty()) {
-                slots.get(slot).claiming(now, shares.waitBeforeClaiming(slot)).ifPresent(moves::add);
+            if (slots.get(slot).owner().isEmpty()) {
+                slots.get(slot)
+                        .claimUpdate(now, assignment.waitBeforeClaiming(slot))
+                        .ifPresent(updates::add);
             }
         }
-        move(moves); // the watch tells who was first
+        // A successful write does not yet make this gateway the owner. Ownership begins when the etcd watch reports the
+        // write.
+        applyUpdates(updates);
     }
 
-    /** Hands over a slot whose turn it is to be another gateway's, once that has claimed the one before. */
-    private void share() {
+    /**
+     * Releases one slot whose preferred owner is another gateway. Slots move one at a time, so nothing happens until
+     * the previously released slot has been claimed.
+     */
+    private void rebalance() {
         long now = nanos.getAsLong();
         if (handedOver >= 0) {
-            String taken = decider(handedOver);
-            if (taken.isEmpty()) {
+            String newOwner = owner(handedOver);
+            if (newOwner.isEmpty()) {
                 return;
             }
-            if (taken.equals(gateway)) {
-                sharesFrom = now + rules.beforeAShare().toNanos(); // the other one did not take it
+            if (newOwner.equals(gateway)) {
+                // The slot came back to this gateway because the preferred owner did not claim it. Pause rebalancing.
+                nextRebalanceAt = now + rules.rebalanceDelay().toNanos();
             }
             handedOver = -1;
         }
-        if (now - sharesFrom >= 0) {
+        if (now - nextRebalanceAt >= 0) {
             IntStream.range(0, slots.size())
-                    .filter(slot -> token(slot) != 0 && shares.isForAnother(slot))
+                    .filter(slot -> token(slot) != 0 && assignment.shouldHandOver(slot))
                     .findFirst()
                     .ifPresent(slot -> {
                         handedOver = slot;
@@ -245,118 +279,129 @@ final class Slots {
     }
 
     /**
-     * Hands over all slots, and claims none any more.
+     * Releases all slots and stops claiming slots.
      *
-     * @return completes once others can claim them
+     * @return a future that completes once other gateways can claim the slots
      */
     CompletableFuture<Void> leave() {
         isLeaving = true;
         return handOver(all());
     }
 
-    /** Decides for nothing any more, and leaves etcd as it is. */
+    /** Permanently stops acting as the owner of any slot, without writing to etcd. */
     void abandon() {
-        isOver = true;
-        all().forEach(this::giveUp);
+        isClosed = true;
+        all().forEach(this::demoteSlot);
     }
 
     private List<Integer> all() {
         return IntStream.range(0, slots.size()).boxed().toList();
     }
 
-    /** Stops deciding, and frees the slots once nothing is committed there any more. */
-    private CompletableFuture<Void> handOver(List<Integer> some) {
-        List<CompletableFuture<Void>> given =
-                some.stream().flatMap(slot -> giveUp(slot).stream()).toList();
-        return given.isEmpty()
+    /**
+     * Stops acting as the owner of the given slots, and releases them once this gateway can no longer start a commit
+     * for their namespaces.
+     */
+    private CompletableFuture<Void> handOver(List<Integer> subset) {
+        List<CompletableFuture<Void>> demotions =
+                subset.stream().flatMap(slot -> demoteSlot(slot).stream()).toList();
+        return demotions.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.allOf(given.toArray(CompletableFuture[]::new))
-                        .thenRunAsync(this::freeSoon, background);
+                : CompletableFuture.allOf(demotions.toArray(CompletableFuture[]::new))
+                        .thenRunAsync(this::tryRelease, background);
     }
 
-    /** @return empty: this gateway does not decide there */
-    private synchronized Optional<CompletableFuture<Void>> giveUp(int number) {
+    /**
+     * @return a future that completes once the slot's release has been scheduled, or empty if this gateway does not own
+     *     the slot
+     */
+    private synchronized Optional<CompletableFuture<Void>> demoteSlot(int number) {
         Slot slot = slots.get(number);
-        return slot.endTenure()
-                .map(ended -> listener.standsBy(number).thenRun(() -> slot.leave(ended, nanos.getAsLong())));
+        return slot.demote()
+                .map(ended -> listener.demoted(number).thenRun(() -> slot.scheduleRelease(ended, nanos.getAsLong())));
     }
 
-    private void freeSoon() {
+    private void tryRelease() {
         try {
-            if (!isOver) {
-                free();
+            if (!isClosed) {
+                release();
             }
         } catch (EtcdException e) {
-            log.debug("etcd was not told that slots are free; it is told again", e);
+            log.debug("could not release slots in etcd; will retry shortly", e);
         }
     }
 
-    private void free() throws EtcdException {
-        move(slots.stream().flatMap(slot -> slot.freeing().stream()).toList());
+    private void release() throws EtcdException {
+        applyUpdates(
+                slots.stream().flatMap(slot -> slot.releaseUpdate().stream()).toList());
     }
 
-    /** Makes changes together, or each by itself if others have changed some of the keys. */
-    private void move(List<Move> moves) throws EtcdException {
-        for (int first = 0; first < moves.size(); first += MOVES_AT_ONCE) {
-            List<Move> some = moves.subList(first, Math.min(moves.size(), first + MOVES_AT_ONCE));
-            if (!moveTogether(some) && some.size() > 1) {
-                for (Move move : some) {
-                    moveTogether(List.of(move));
+    /**
+     * Applies updates in batches, with one etcd transaction per batch. If a batch fails because another gateway changed
+     * one of the batch's keys, each update is retried separately.
+     */
+    private void applyUpdates(List<Update> updates) throws EtcdException {
+        for (int first = 0; first < updates.size(); first += UPDATES_PER_TXN) {
+            List<Update> subset = updates.subList(first, Math.min(updates.size(), first + UPDATES_PER_TXN));
+            if (!applyInOneTxn(subset) && subset.size() > 1) {
+                for (Update update : subset) {
+                    applyInOneTxn(List.of(update));
                 }
             }
         }
     }
 
-    private boolean moveTogether(List<Move> moves) throws EtcdException {
+    private boolean applyInOneTxn(List<Update> updates) throws EtcdException {
         TxnRequest.Builder request = TxnRequest.newBuilder();
-        for (Move move : moves) {
-            request.addCompare(move.condition()).addSuccess(move.effect());
+        for (Update update : updates) {
+            request.addCompare(update.condition()).addSuccess(update.effect());
         }
-        boolean isDone = etcd.txn(request.build()).getSucceeded();
-        if (isDone || moves.size() == 1) {
-            moves.forEach(move -> move.slot().moved(move));
+        boolean succeeded = etcd.txn(request.build()).getSucceeded();
+        if (succeeded || updates.size() == 1) {
+            updates.forEach(update -> update.slot().onResponse(update));
         }
-        return isDone;
+        return succeeded;
     }
 
-    private void tell() {
-        int decided = (int) slots.stream().filter(slot -> slot.token() != 0).count();
+    private void logOwnedCount() {
+        int owned = (int) slots.stream().filter(slot -> slot.token() != 0).count();
         long now = nanos.getAsLong();
-        boolean isDue = told == 0 || decided == 0 || decided == slots.size() || now - toldAt >= BETWEEN_LINES.toNanos();
-        if (decided != told && isDue) {
-            toldAt = now;
-            told = decided;
-            log.info("this gateway decides for {} of {} slots", decided, slots.size());
+        boolean isDue =
+                loggedCount == 0 || owned == 0 || owned == slots.size() || now - loggedAt >= LOG_INTERVAL.toNanos();
+        if (owned != loggedCount && isDue) {
+            loggedAt = now;
+            loggedCount = owned;
+            log.info("this gateway owns {} of {} slots", owned, slots.size());
         }
     }
 
-    /** Returns the revision of this gateway's claim of a slot, which each of its commits there names; 0: there is none. */
+    /**
+     * Returns the fencing token for commits to the slot's namespaces, or 0 if this gateway does not own the slot. The
+     * token is the etcd revision at which this gateway claimed the slot.
+     */
     long token(int slot) {
         return slots.get(slot).token();
     }
 
-    /** Returns the id of the gateway that decides for a slot; empty: none. */
-    String decider(int slot) {
-        return slots.get(slot).decider();
+    /** Returns the id of a slot's owner, or an empty string if the slot is vacant. */
+    String owner(int slot) {
+        return slots.get(slot).owner();
     }
 
-    /** Returns the ids of all gateways that decide for any. */
-    Set<String> deciders() {
-        return slots.stream()
-                .map(Slot::decider)
-                .filter(decider -> !decider.isEmpty())
-                .collect(Collectors.toSet());
+    /** Returns the ids of all gateways that own at least one slot. */
+    Set<String> owners() {
+        return slots.stream().map(Slot::owner).filter(owner -> !owner.isEmpty()).collect(Collectors.toSet());
     }
 
-    /** Frees what is left, and ends the lease. Call it when nothing is committed any more. */
+    /** Releases the remaining slots and revokes the lease. Call this method only after all commits have stopped. */
     void close() throws EtcdException {
-        if (isOver) {
+        if (isClosed) {
             return;
         }
-        isOver = true;
+        isClosed = true;
         long now = nanos.getAsLong();
-        slots.forEach(slot -> slot.endTenure().ifPresent(ended -> slot.leave(ended, now)));
-        free();
-        lease.end();
+        slots.forEach(slot -> slot.demote().ifPresent(ended -> slot.scheduleRelease(ended, now)));
+        release();
+        lease.revoke();
     }
 }

@@ -19,34 +19,37 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that etcd has of the registry at one revision of etcd.
+ * The whole registry as stored in etcd at one etcd revision.
  *
- * @param revision of etcd
+ * @param revision the etcd revision
  * @param watched the keys that gateways watch, with their values
- * @param namespaces their states, with the history that etcd still has
+ * @param namespaces the state of each namespace, with the history that has not been compacted
  */
 record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, StoredNamespace> namespaces) {
 
-    /** A limit does not limit etcd's work, so the pages are large. */
-    private static final int PAGE = 10_000;
+    /**
+     * The number of keys per range request. The number is large because etcd scans the whole remaining range for each
+     * request, so smaller pages would multiply the work.
+     */
+    private static final int PAGE_SIZE = 10_000;
 
-    private static final int LARGEST_PAGE_BYTES = 32 << 20;
+    private static final int MAX_PAGE_BYTES = 32 << 20;
 
     /** The rows of one namespace. */
     private static final class Rows {
-        private final List<Node> nodes = new ArrayList<>(); // by id, as their keys are
+        private final List<Node> nodes = new ArrayList<>(); // sorted by id, like the nodes' etcd keys
         private EndedSessions ended = EndedSessions.none();
     }
 
-    /** @throws IOException if etcd cannot be asked, or a value is damaged */
+    /** @throws IOException if etcd is unreachable or a value is corrupt */
     static Snapshot read(Etcd etcd, EtcdKeys keys) throws IOException {
         List<KeyValue> watched = new ArrayList<>();
         long revision = forEach(etcd, keys.watched(), 0, watched::add);
-        StoredFormat.requireKnown(keys, watched);
+        StoredFormat.requireSupported(keys, watched);
         Map<NamespaceName, Rows> rows = rows(etcd, keys, revision);
         Map<NamespaceName, NamespaceState> states = new HashMap<>();
         for (KeyValue value : watched) {
-            NamespaceName namespace = keys.committed(value.getKey()).orElse(null);
+            NamespaceName namespace = keys.commitNamespace(value.getKey()).orElse(null);
             if (namespace != null) {
                 Commit last = Commit.read(namespace, value.getValue());
                 states.put(namespace, state(namespace, last, rows.getOrDefault(namespace, new Rows())));
@@ -77,9 +80,11 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
 
     private static NamespaceState state(NamespaceName name, Commit last, Rows rows) throws IOException {
         if (rows.nodes.size() != last.nodes() || rows.ended.byNode().size() != last.ended()) {
-            throw new IOException("etcd has " + rows.nodes.size() + " nodes and the ended sessions of "
-                    + rows.ended.byNode().size() + " of " + name + ", but " + last.nodes() + " and " + last.ended()
-                    + " were written; restore a snapshot of etcd that was whole, and run scripts/adopt-restore");
+            throw new IOException("etcd has " + rows.nodes.size() + " nodes and "
+                    + rows.ended.byNode().size() + " ended-session records for namespace " + name + ", but should have "
+                    + last.nodes()
+                    + " nodes and " + last.ended()
+                    + " ended-session records; restore an intact etcd snapshot and run scripts/adopt-restore");
         }
         return NamespaceState.of(
                 last.revision(),
@@ -90,23 +95,22 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
                 Branches.of(last.branches()));
     }
 
-    /** Takes a key with its value. */
-    interface Each {
-        void take(KeyValue value) throws IOException;
+    interface KeyValueConsumer {
+        void accept(KeyValue value) throws IOException;
     }
 
     /**
      * Reads all keys with a prefix at one revision.
      *
-     * @param at 0: now
-     * @return that revision
+     * @param revision the revision to read, or 0 for the current revision
+     * @return the revision that was read
      */
-    static long forEach(Etcd etcd, ByteString prefix, long at, Each each) throws IOException {
-        RangeRequest.Builder page = Requests.all(prefix).setLimit(PAGE).setRevision(at);
+    static long forEach(Etcd etcd, ByteString prefix, long revision, KeyValueConsumer consumer) throws IOException {
+        RangeRequest.Builder page = Requests.all(prefix).setLimit(PAGE_SIZE).setRevision(revision);
         while (true) {
             RangeResponse response = etcd.range(page.build());
             for (KeyValue value : response.getKvsList()) {
-                each.take(value);
+                consumer.accept(value);
             }
             if (page.getRevision() == 0) {
                 page.setRevision(response.getHeader().getRevision());
@@ -114,11 +118,12 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
             if (!response.getMore()) {
                 return page.getRevision();
             }
-            if (response.getSerializedSize() > LARGEST_PAGE_BYTES) {
+            if (response.getSerializedSize() > MAX_PAGE_BYTES) {
                 page.setLimit(Math.max(1, page.getLimit() / 2));
             }
             ByteString last = response.getKvs(response.getKvsCount() - 1).getKey();
-            page.setKey(last.concat(ByteString.copyFrom(new byte[1]))); // the next possible key
+            // Continue after the last key. Appending a zero byte gives the next key in sort order.
+            page.setKey(last.concat(ByteString.copyFrom(new byte[1])));
         }
     }
 }

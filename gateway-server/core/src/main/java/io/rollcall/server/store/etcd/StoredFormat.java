@@ -11,77 +11,81 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The format in which gateways write the registry: the newest one that all of them read. So they can be upgraded one by one.
+ * Negotiates the format in which gateways write the registry. Gateways write the newest format that all of them can
+ * read, which allows rolling upgrades. For example, while gateways are being upgraded to a version that supports format
+ * 2, they all keep writing format 1. They switch only after every gateway has supported format 2 for some time.
  *
- * <pre>
- *   gateways read up to   1 1 1    2 1 1    2 2 1    2 2 2    2 2 2, for a while
- *   all of them write       1        1        1        1        2      it never goes back: a gateway of 1 is refused now
- * </pre>
+ * <p>The format is never lowered. Once format 2 is in use, a gateway that can read only format 1 refuses to start. Any
+ * release that changes the stored data must increase {@link #newest}. Such a release must not write the new format
+ * until {@link #written} returns the new format's number.
  *
- * A version that changes what is stored raises {@link #newest}, and writes the new form only where {@link #written} allows it.
- *
- * <p>Threads: {@link #raise} on one, the rest on any.
+ * <p>Threading: {@link #raise} must be called from one thread. The other methods may be called from any thread.
  */
 public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
-    /** That of a registry, a commit or a gateway that names none. */
+    /** The format assumed for a registry, commit or gateway that does not specify one. */
     static final int FIRST = 1;
 
     private static final int NEWEST = 1;
 
     private final Etcd etcd;
     private final ByteString key;
-    private final Duration steady;
+    private final Duration stableFor;
     private final LongSupplier nanos;
     private volatile Written written = new Written(FIRST, 0);
 
-    /** The newest format that all gateways read at the last look, and since when. */
+    /** The newest format that every gateway can read, as of the last call to {@link #raise}. */
     private int agreed;
 
+    /** The monotonic time at which {@code agreed} last changed. */
     private long agreedSince;
 
-    /** @param at the revision of etcd; 0: the key is not there */
-    private record Written(int format, long at) {}
+    /** @param modRevision the mod revision of the format key, or 0 if the key does not exist */
+    private record Written(int format, long modRevision) {}
 
-    /** The registry has a format that this version does not read. */
+    /** Thrown when the registry has a format that this version cannot read. */
     static final class TooNewException extends IOException {
         private static final long serialVersionUID = 1;
 
         TooNewException(int format) {
-            super("the registry in etcd has format " + format + ", and this gateway reads up to " + NEWEST
-                    + "; start the version that the other gateways have");
+            super("the registry in etcd has format " + format + ", but this gateway can read only formats up to "
+                    + NEWEST + "; run the same version as the other gateways");
         }
     }
 
     /**
-     * @param steady for how long all must have read a format: an earlier version may be off the record for a moment
+     * @param stableFor how long all gateways must support a format before it is used. The delay prevents a switch to a
+     *     newer format while an older gateway is still running but its membership record is briefly missing from etcd.
      * @param nanos the monotonic clock
      */
-    StoredFormat(Etcd etcd, EtcdKeys keys, Duration steady, LongSupplier nanos) {
+    StoredFormat(Etcd etcd, EtcdKeys keys, Duration stableFor, LongSupplier nanos) {
         this.etcd = etcd;
         this.key = keys.format();
-        this.steady = steady;
+        this.stableFor = stableFor;
         this.nanos = nanos;
     }
 
-    /** Returns the newest format that this version reads. It reads all earlier ones. */
+    /** Returns the newest format that this gateway version can read. This version can also read all earlier formats. */
     public static int newest() {
         return NEWEST;
     }
 
-    /** Refuses a format that is too new for this version. */
-    static void requireKnown(int format) throws TooNewException {
+    /** Throws {@link TooNewException} if the format is too new for this gateway version to read. */
+    static void requireSupported(int format) throws TooNewException {
         if (format > NEWEST) {
             throw new TooNewException(format);
         }
     }
 
-    /** Refuses a registry that is too new for this version, by the keys that gateways watch. */
-    static void requireKnown(EtcdKeys keys, List<KeyValue> watched) throws IOException {
+    /**
+     * Looks up the registry's storage format in {@code watched}, and throws {@link TooNewException} if the format is
+     * too new for this gateway version to read.
+     */
+    static void requireSupported(EtcdKeys keys, List<KeyValue> watched) throws IOException {
         for (KeyValue value : watched) {
             if (value.getKey().equals(keys.format())) {
-                requireKnown(number(value));
+                requireSupported(number(value));
             }
         }
     }
@@ -92,23 +96,24 @@ public final class StoredFormat {
                 : Integer.parseInt(value.getValue().toStringUtf8());
     }
 
-    /** Returns the format to write now. */
+    /** Returns the format that gateways must currently write. */
     int written() {
         return written.format();
     }
 
-    /** Takes a watched key, as etcd reports it; others than its own are ignored. */
-    void take(KeyValue value) {
+    /** Updates the current format from a value read from etcd. Keys other than the format key are ignored. */
+    void apply(KeyValue value) {
         if (value.getKey().equals(key) && number(value) > written()) {
             written = new Written(number(value), value.getModRevision());
-            log.info("the registry is written in format {}", written());
+            log.info("the registry in etcd now uses storage format {}", written());
         }
     }
 
     /**
-     * Moves all gateways to a newer format, if it is time. Call it several times a second; waits for etcd.
+     * Switches the registry to a newer format once all gateways have supported that format for {@code stableFor}. Call
+     * this method several times per second. Blocks while it calls etcd.
      *
-     * @param readByAll the newest format that all gateways on record read
+     * @param readByAll the newest format that all registered gateways can read
      */
     void raise(int readByAll) throws EtcdException {
         long now = nanos.getAsLong();
@@ -117,11 +122,13 @@ public final class StoredFormat {
             agreedSince = now;
         }
         Written known = written;
-        if (agreed > known.format() && now - agreedSince >= steady.toNanos()) {
+        if (agreed > known.format() && now - agreedSince >= stableFor.toNanos()) {
+            // Ignore the result. Whether this gateway or another one updates the key first, the etcd watch delivers the
+            // new format.
             etcd.txn(TxnRequest.newBuilder()
-                    .addCompare(Requests.isAt(key, known.at()))
+                    .addCompare(Requests.hasModRevision(key, known.modRevision()))
                     .addSuccess(Requests.put(key, ByteString.copyFromUtf8(Integer.toString(agreed)), 0))
-                    .build()); // the watch tells who was first
+                    .build());
         }
     }
 }

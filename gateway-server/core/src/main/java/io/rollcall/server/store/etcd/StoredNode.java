@@ -12,10 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is stored of a node. One value, since etcd's work grows with their number, and a new session changes both parts.
+ * The stored form of a node and of the node's ended sessions. Both share one etcd value, because each additional key
+ * adds load on etcd, and starting a new session changes both anyway.
  *
- * @param node null: it is gone
- * @param ended how its sessions ended, the newest first
+ * @param node the node, or null if it is no longer registered
+ * @param ended how the node's sessions ended, newest first
  */
 record StoredNode(@Nullable Node node, List<SessionEnd> ended) {
     private static final Row<StoredNode> ROW = new Row<>("node", StoredNode.class);
@@ -31,11 +32,11 @@ record StoredNode(@Nullable Node node, List<SessionEnd> ended) {
     }
 
     ByteString write(NamespaceName namespace, NodeId id) throws IOException {
-        return Sealed.write(ROW, namespace.value(), id.value(), this);
+        return ChecksummedValue.write(ROW, namespace.value(), id.value(), this);
     }
 
-    /** @throws IOException if it is damaged */
+    /** @throws IOException if the value is corrupt */
     static StoredNode read(NamespaceName namespace, NodeId id, ByteString value) throws IOException {
-        return Sealed.read(ROW, namespace.value(), id.value(), value);
+        return ChecksummedValue.read(ROW, namespace.value(), id.value(), value);
     }
 }

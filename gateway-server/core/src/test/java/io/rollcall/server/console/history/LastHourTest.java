@@ -11,9 +11,9 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Change.LeaderChanged;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.SynchronousNamespace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +29,7 @@ class LastHourTest {
 
     @Test
     void samples_countHeartbeatsOfTheInterval_andNodesByState() {
-        DecidedNamespace nodes = new DecidedNamespace();
+        SynchronousNamespace nodes = new SynchronousNamespace();
         nodes.register(1, 11);
         nodes.register(2, 22);
         nodes.register(3, 33);
@@ -43,25 +43,27 @@ class LastHourTest {
 
         NamespaceHistory alpha = hour.of(ALPHA).orElseThrow();
         assertThat(alpha.heartbeats()).isEqualTo(Samples.of(30, 22));
-        assertThat(alpha.silenceMillis()).isEqualTo(Samples.of(4_200, 9_100));
+        assertThat(alpha.heartbeatAgeMillis()).isEqualTo(Samples.of(4_200, 9_100));
         assertThat(alpha.sampledAt()).isEqualTo(START);
         assertThat(alpha.active()).isEqualTo(Samples.of(3, 1));
         assertThat(alpha.suspected()).isEqualTo(Samples.of(0, 1));
         assertThat(alpha.failed()).isEqualTo(Samples.of(0, 1));
-        assertThat(hour.ofGateway().handlingMicros()).isEqualTo(Samples.of(1_800, -1));
+        assertThat(hour.ofGateway().latencyMicros()).isEqualTo(Samples.of(1_800, -1));
     }
 
-    /** Planted bug: a node that was forgotten after it had failed left twice. */
+    /**
+     * A node's failure counts as one departure. Removing the failed node later must not count as a second departure.
+     */
     @Test
-    void joinsAndLeaves_areCounted_aRestartOfANodeInBoth() {
-        DecidedNamespace nodes = new DecidedNamespace();
+    void joinsAndLeaves_areCounted_andANodeRestartCountsAsBoth() {
+        SynchronousNamespace nodes = new SynchronousNamespace();
         nodes.register(1, 11);
         nodes.register(2, 22);
         hour.begin(ALPHA, nodes.state(), List.of());
         nodes.history().clear();
 
         nodes.register(3, 33);
-        nodes.register(2, 23); // another session
+        nodes.register(2, 23); // a new session of the same node
         nodes.suspect(1);
         nodes.recover(1);
         nodes.expire(3);
@@ -75,8 +77,8 @@ class LastHourTest {
         assertThat(hour.of(ALPHA).orElseThrow().left()).isEqualTo(Samples.of(2, 0));
     }
 
-    /** Returns what changed since the last call. */
-    private static List<LogEntry> entries(DecidedNamespace nodes) {
+    /** Returns the namespace's changes since the previous call to this method. */
+    private static List<LogEntry> entries(SynchronousNamespace nodes) {
         List<LogEntry> entries =
                 nodes.history().stream().map(change -> new LogEntry(change, 1)).toList();
         nodes.history().clear();
@@ -85,7 +87,7 @@ class LastHourTest {
 
     @Test
     void onlyTheLastHour_isKept() {
-        hour.begin(ALPHA, led(0, 0, START), List.of());
+        hour.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
         for (int i = 1; i <= 400; i++) {
             int total = i * i;
             moveTo(START.plus(LastHour.INTERVAL.multipliedBy(i)));
@@ -98,72 +100,79 @@ class LastHourTest {
     }
 
     @Test
-    void eachLeader_isKept_andTheTimesWithoutOne() {
-        hour.begin(ALPHA, led(0, 0, START), List.of());
+    void leadersAndLeaderlessPeriods_areRecorded() {
+        hour.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
         change(3, 7, 60);
-        change(3, 7, 70); // only the conflict changed
+        change(3, 7, 70); // same leader and term, so no new leadership period starts
         change(0, 7, 120);
         change(4, 8, 130);
         assertThat(leaders()).containsExactly("0 none@0", "60 3@7", "120 none@7", "130 4@8");
 
-        // The first two ended more than an hour ago; the third was still there then.
+        // Advance the clock until the first two leadership periods are more than an hour in the past, so they are
+        // dropped. The third period ended less than an hour ago and is kept.
         moveTo(START.plusSeconds(3_725));
         hour.sample(namespace -> 0, namespace -> 0, () -> 0);
         assertThat(leaders()).containsExactly("120 none@7", "130 4@8");
     }
 
-    /** A restart loses the samples, but the registry's history still has the leaders. */
+    /**
+     * Verifies that the leader history is rebuilt from the registry's retained changes after a restart. Sampled
+     * metrics, such as the heartbeat count, are lost.
+     */
     @Test
-    void leadersOutliveARestart() {
+    void leaders_surviveARestart() {
         hour.begin(
                 ALPHA,
-                led(5, 9, START.minusSeconds(20)),
+                stateWithLeader(5, 9, START.minusSeconds(20)),
                 List.of(entry(3, 7, -900), entry(0, 7, -30), entry(5, 9, -20)));
         assertThat(leaders()).containsExactly("-900 3@7", "-30 none@7", "-20 5@9");
         assertThat(hour.of(ALPHA).orElseThrow().heartbeats().size()).isZero();
     }
 
-    /** A namespace whose leaders change all the time, or a clock that is set back, breaks nothing. */
+    /**
+     * Verifies that the list of leadership periods stays bounded and sorted when the leader changes constantly and the
+     * wall clock jumps backward.
+     */
     @Test
     void leadersAreBounded_andInOrder() {
-        hour.begin(ALPHA, led(0, 0, START), List.of());
+        hour.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
         for (int i = 1; i <= 1_000; i++) {
             change(i, i, i % 2 == 0 ? i : -i);
         }
         List<NamespaceHistory.LeaderSpan> spans = hour.of(ALPHA).orElseThrow().leaders();
-        assertThat(spans).hasSize(LeaderSpans.MOST).isSortedAccordingTo((a, b) -> a.since()
+        assertThat(spans).hasSize(LeaderSpans.MAX_SPANS).isSortedAccordingTo((a, b) -> a.since()
                 .compareTo(b.since()));
         assertThat(spans.get(spans.size() - 1).term()).isEqualTo(1_000);
     }
 
     @Test
-    void theMemoryIsBounded_andWhoIsLeftOutIsCounted() {
+    void memoryIsBounded_andExcludedNamespacesAreCounted() {
         LastHour small = new LastHour(NamespaceHour.BYTES, clock);
-        small.begin(ALPHA, led(0, 0, START), List.of());
-        small.begin(BETA, led(0, 0, START), List.of());
+        small.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
+        small.begin(BETA, stateWithLeader(0, 0, START), List.of());
         small.sample(namespace -> 1, namespace -> 0, () -> 0);
         assertThat(small.of(ALPHA)).isPresent();
         assertThat(small.of(BETA)).isEmpty();
-        assertThat(small.ofGateway().leftOut()).isOne();
-        assertThat(small.ofGateway().bytes()).isEqualTo(small.ofGateway().mostBytes());
+        assertThat(small.ofGateway().excludedNamespaces()).isOne();
+        assertThat(small.ofGateway().bytes()).isEqualTo(small.ofGateway().maxBytes());
 
         small.end(ALPHA);
         small.end(BETA);
-        small.begin(BETA, led(0, 0, START), List.of());
+        small.begin(BETA, stateWithLeader(0, 0, START), List.of());
         assertThat(small.of(BETA)).isPresent();
-        assertThat(small.ofGateway().leftOut()).isZero();
+        assertThat(small.ofGateway().excludedNamespaces()).isZero();
     }
 
     private void change(int node, long term, long second) {
         LogEntry entry = entry(node, term, second);
-        hour.committed(ALPHA, led(node, term, START.plusSeconds(second)), List.of(entry));
+        hour.committed(ALPHA, stateWithLeader(node, term, START.plusSeconds(second)), List.of(entry));
     }
 
     private static LogEntry entry(int node, long term, long second) {
         return new LogEntry(new LeaderChanged(1, register(node, term, START.plusSeconds(second))), 1);
     }
 
-    private static NamespaceState led(int node, long term, Instant since) {
+    private static NamespaceState stateWithLeader(int node, long term, Instant since) {
         return new LeaderChanged(1, register(node, term, since)).applyTo(NamespaceState.empty(START));
     }
 

@@ -14,10 +14,10 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.Authenticator;
-import io.rollcall.server.identity.ClientTrust;
+import io.rollcall.server.identity.ClientTrustManager;
 import io.rollcall.server.identity.Connections;
 import io.rollcall.server.identity.IdentityListener;
 import io.rollcall.server.identity.RequiredCredentials;
@@ -25,7 +25,7 @@ import io.rollcall.server.identity.TestTrustPolicies;
 import io.rollcall.server.identity.TokenCache;
 import io.rollcall.server.identity.TrustPolicies;
 import io.rollcall.server.quota.NamespaceQuotas;
-import io.rollcall.server.testing.HeardEvents;
+import io.rollcall.server.testing.RecordingCallListener;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
@@ -42,30 +42,34 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The second wall against resumed sessions: should one be accepted after all, none of its calls is. */
+/**
+ * Tests the authentication of gRPC connections and calls. In particular, a connection without a client certificate must
+ * have all of its calls refused. This protects the gateway if the TLS layer ever accepts a resumed session, which
+ * carries no certificate.
+ */
 class IdentityInterceptorTest {
     private final TokenCache tokens = new TokenCache();
     private DevNamespace alpha;
-    private final AtomicInteger hungUp = new AtomicInteger();
+    private final AtomicInteger disconnects = new AtomicInteger();
     private Connections connections;
     private Authenticator authenticator;
     private ConnectionIdentifier identifier;
 
     @BeforeEach
-    void mint(@TempDir Path directory) {
+    void setUp(@TempDir Path directory) {
         DevCerts certs = DevCerts.in(directory);
         certs.issue(NodeRange.of("alpha", 1, 1));
         alpha = certs.namespace("alpha");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
         NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
-        ClientTrust trust = new ClientTrust(policies, Clock.systemUTC());
-        connections = new Connections(policies, quotas, trust, tokens, IdentityListener.NOBODY, Clock.systemUTC());
-        authenticator = new Authenticator(trust, connections, tokens, IdentityListener.NOBODY);
-        identifier = new ConnectionIdentifier(authenticator, transport -> hungUp::incrementAndGet);
+        ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
+        connections = new Connections(policies, quotas, trust, tokens, IdentityListener.NOOP, Clock.systemUTC());
+        authenticator = new Authenticator(trust, connections, tokens, IdentityListener.NOOP);
+        identifier = new ConnectionIdentifier(authenticator, transport -> disconnects::incrementAndGet);
     }
 
-    /** A TLS session as the transport shows it; nothing but its peer is asked for. */
+    /** Returns transport attributes with a fake TLS session that supports only {@code getPeerCertificates}. */
     private static Attributes transport(java.security.cert.Certificate... chain) {
         SSLSession session = (SSLSession) Proxy.newProxyInstance(
                 SSLSession.class.getClassLoader(), new Class<?>[] {SSLSession.class}, (proxy, method, arguments) -> {
@@ -81,14 +85,15 @@ class IdentityInterceptorTest {
     }
 
     @Test
-    void theService_hearsOfEverythingThatHappensToACall() {
+    void theService_receivesEveryCallEvent() {
         Attributes ready =
                 identifier.transportReady(transport(alpha.node(1).credential().certificate()));
         var interceptor = new IdentityInterceptor(authenticator, method -> RequiredCredentials.CERTIFICATE);
         for (var method : List.of(GatewayServiceGrpc.getHeartbeatMethod(), GatewayServiceGrpc.getKeepAliveMethod())) {
-            HeardEvents<HeartbeatRequest> service = new HeardEvents<>();
-            service.requireAllThrough(
-                    interceptor.interceptCall(new CallOn(ready, method), new Metadata(), (call, headers) -> service),
+            RecordingCallListener<HeartbeatRequest> service = new RecordingCallListener<>();
+            service.assertAllEventsForwarded(
+                    interceptor.interceptCall(
+                            new FakeServerCall(ready, method), new Metadata(), (call, headers) -> service),
                     HeartbeatRequest.getDefaultInstance());
         }
     }
@@ -96,40 +101,42 @@ class IdentityInterceptorTest {
     private void callOn(Attributes attributes) {
         var interceptor = new IdentityInterceptor(authenticator, method -> RequiredCredentials.CERTIFICATE);
         interceptor.interceptCall(
-                new CallOn(attributes, GatewayServiceGrpc.getHeartbeatMethod()), new Metadata(), (call, headers) -> {
+                new FakeServerCall(attributes, GatewayServiceGrpc.getHeartbeatMethod()),
+                new Metadata(),
+                (call, headers) -> {
                     assertThat(CurrentCall.caller()).hasToString("alpha/node/1");
                     return new ServerCall.Listener<>() {};
                 });
     }
 
     @Test
-    void aConnectionWithACertificate_isIdentified_untilItEnds() {
+    void aConnectionWithACertificate_isIdentifiedUntilItCloses() {
         Attributes ready =
                 identifier.transportReady(transport(alpha.node(1).credential().certificate()));
         callOn(ready);
         assertThat(ConnectionIdentifier.identityOf(ready).id())
                 .isEqualTo(alpha.name().node(1));
-        assertThat(hungUp).hasValue(0);
+        assertThat(disconnects).hasValue(0);
 
-        identifier.transportTerminated(null); // another one, whose handshake failed
+        identifier.transportTerminated(null); // Simulates another connection whose handshake failed.
         assertThat(connections.size()).isEqualTo(1);
         identifier.transportTerminated(ready);
         assertThat(connections.size()).isZero();
     }
 
     @Test
-    void aConnectionWithoutIdentity_isKnownByItsAddress_andEnded() {
-        Attributes stranger = transport().toBuilder()
+    void anUnauthenticatedConnection_isIdentifiedByAddress_andClosed() {
+        Attributes unauthenticated = transport().toBuilder()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, new InetSocketAddress("10.0.0.9", 40_000))
                 .build();
-        Attributes ready = identifier.transportReady(stranger);
-        assertThat(hungUp).hasValue(1);
+        Attributes ready = identifier.transportReady(unauthenticated);
+        assertThat(disconnects).hasValue(1);
         assertThat(ConnectionIdentifier.identityOf(ready).address()).isEqualTo("10.0.0.9:40000");
         identifier.transportTerminated(ready);
     }
 
     @Test
-    void aConnectionWithoutCertificate_isRefusedOnEachCall_healthToo() {
+    void aConnectionWithoutCertificate_isRefusedOnEveryCall_includingHealthChecks() {
         for (Attributes attributes : new Attributes[] {
             transport(), Attributes.EMPTY, transport(alpha.issuer().authority())
         }) {
@@ -145,11 +152,11 @@ class IdentityInterceptorTest {
         assertThatThrownBy(CurrentCall::caller).isInstanceOf(IllegalStateException.class);
     }
 
-    private static final class CallOn extends ServerCall<HeartbeatRequest, HeartbeatResponse> {
+    private static final class FakeServerCall extends ServerCall<HeartbeatRequest, HeartbeatResponse> {
         private final Attributes attributes;
         private final MethodDescriptor<HeartbeatRequest, HeartbeatResponse> method;
 
-        CallOn(Attributes attributes, MethodDescriptor<HeartbeatRequest, HeartbeatResponse> method) {
+        FakeServerCall(Attributes attributes, MethodDescriptor<HeartbeatRequest, HeartbeatResponse> method) {
             this.attributes = attributes;
             this.method = method;
         }

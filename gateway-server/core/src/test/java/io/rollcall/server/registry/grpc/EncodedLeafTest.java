@@ -3,17 +3,20 @@ package io.rollcall.server.registry.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.SynchronousNamespace;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is encoded again. That it is right: {@link NodeListsTest}. */
+/**
+ * Tests which nodes must have their cached protobuf encoding rebuilt after a change. {@link NodeListsTest} tests that
+ * the encoding is correct.
+ */
 class EncodedLeafTest {
     private final List<Integer> encoded = new ArrayList<>();
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     private final EncodedLeaf.Source source = new EncodedLeaf.Source() {
         @Override
@@ -33,7 +36,7 @@ class EncodedLeafTest {
     }
 
     @Test
-    void aNode_isEncodedOnceForEachOfItsChanges() {
+    void aNode_isEncodedOncePerChange() {
         alpha.register(1, 11);
         alpha.register(2, 22);
         alpha.register(4, 44);

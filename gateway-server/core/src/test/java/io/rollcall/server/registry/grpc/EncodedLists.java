@@ -15,7 +15,10 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Lists one state of a namespace after the other from kept encodings, and compares them with fresh messages. */
+/**
+ * A test helper that verifies that the cached encoding of a node list is never stale. For each state passed to
+ * {@link #check}, the helper compares the list built from cached encodings with newly built protobuf messages.
+ */
 public final class EncodedLists {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NodeQuery ALL = new NodeQuery(EnumSet.allOf(NodeStatus.class), Set.of(), 0);

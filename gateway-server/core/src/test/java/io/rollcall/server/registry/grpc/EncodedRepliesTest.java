@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** To its callers, a service that sends encoded replies is the generated one. */
+/** Verifies that a service with pre-encoded replies looks the same to clients as the generated service. */
 class EncodedRepliesTest {
     private final ServerServiceDefinition generated = GatewayServiceGrpc.bindService(new AsyncService() {});
 
@@ -22,7 +22,7 @@ class EncodedRepliesTest {
     }
 
     @Test
-    void theService_hasTheSameMethods_theEncodedOnesAmongThem() {
+    void theService_hasTheSameMethods_includingTheEncodedOnes() {
         ServerServiceDefinition service =
                 EncodedReplies.of(generated)
                         .unary(GatewayServiceGrpc.getGetNodesMethod(), (request, reply) -> {})
@@ -31,7 +31,7 @@ class EncodedRepliesTest {
         assertThat(service.getServiceDescriptor().getName())
                 .isEqualTo(generated.getServiceDescriptor().getName());
         assertThat(service.getServiceDescriptor().getSchemaDescriptor())
-                .as("by which reflection describes it")
+                .as("the schema descriptor used by gRPC reflection")
                 .isSameAs(generated.getServiceDescriptor().getSchemaDescriptor());
         assertThat(methods(service)).isEqualTo(methods(generated)).isNotEmpty();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.alarm.Alarm;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.NodeDetails;
@@ -21,12 +21,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Lists: filters, pages and "unchanged since". Ten nodes; the even ones gossip, 4 is suspected, 5 has failed. */
+/**
+ * Tests the filters, paging and "unchanged" replies of GetNodes. There are ten nodes: those with even ids have the
+ * gossip capability, node 4 is suspected, and node 5 has failed.
+ */
 class GetNodesTest {
     private ServedNamespace alpha;
 
     @BeforeEach
-    void tenNodes() throws Exception {
+    void registerTenNodes() throws Exception {
         alpha = new ServedNamespace();
         for (int id = 1; id <= 10; id++) {
             List<String> capabilities = id % 2 == 0 ? List.of("raft", "gossip") : List.of("raft");
@@ -35,8 +38,8 @@ class GetNodesTest {
                     .submit(new RegisterNode(NodeId.of(id), details, id, 0, Registrations.UNBOUNDED, Instant.EPOCH))
                     .join();
         }
-        alpha.settle(Kind.SUSPECT, 4);
-        alpha.settle(Kind.EXPIRE, 5);
+        alpha.applyVerdict(Kind.SUSPECT, 4);
+        alpha.applyVerdict(Kind.EXPIRE, 5);
     }
 
     @AfterEach
@@ -46,15 +49,17 @@ class GetNodesTest {
 
     @Test
     void withoutFilters_allLiveNodesAreListed_orderedById() {
-        assertThat(ids(ask(GetNodesRequest.newBuilder()))).containsExactly(1, 2, 3, 4, 6, 7, 8, 9, 10);
+        assertThat(ids(getNodes(GetNodesRequest.newBuilder()))).containsExactly(1, 2, 3, 4, 6, 7, 8, 9, 10);
     }
 
     @Test
-    void byStatus_andByCapability_bothMustHold() {
-        assertThat(ids(ask(GetNodesRequest.newBuilder().addStatuses("failed")))).containsExactly(5);
-        assertThat(ids(ask(GetNodesRequest.newBuilder().addStatuses("suspected").addStatuses("failed"))))
+    void statusAndCapabilityFilters_mustBothMatch() {
+        assertThat(ids(getNodes(GetNodesRequest.newBuilder().addStatuses("failed"))))
+                .containsExactly(5);
+        assertThat(ids(getNodes(
+                        GetNodesRequest.newBuilder().addStatuses("suspected").addStatuses("failed"))))
                 .containsExactly(4, 5);
-        assertThat(ids(ask(GetNodesRequest.newBuilder()
+        assertThat(ids(getNodes(GetNodesRequest.newBuilder()
                         .addStatuses("active")
                         .addCapabilities("gossip")
                         .addCapabilities("raft")
@@ -63,12 +68,12 @@ class GetNodesTest {
     }
 
     @Test
-    void pages_followEachOtherByNodeId_eachSayingItsRevision() {
+    void pages_areOrderedByNodeId_andEachCarriesItsRevision() {
         List<Integer> seen = new ArrayList<>();
         GetNodesRequest.Builder next = GetNodesRequest.newBuilder().setPageSize(4);
         int pages = 0;
         for (String token = ""; pages == 0 || !token.isEmpty(); pages++) {
-            GetNodesResponse page = ask(next.setPageToken(token));
+            GetNodesResponse page = getNodes(next.setPageToken(token));
             assertThat(page.getNodesCount()).isLessThanOrEqualTo(4);
             assertThat(page.getRevision()).isEqualTo(alpha.namespace().state().revision());
             seen.addAll(ids(page));
@@ -79,70 +84,78 @@ class GetNodesTest {
     }
 
     @Test
-    void aFullLastPage_isFollowedByNone() {
-        GetNodesResponse page = ask(GetNodesRequest.newBuilder().setPageSize(9));
+    void aFullLastPage_hasNoNextPageToken() {
+        GetNodesResponse page = getNodes(GetNodesRequest.newBuilder().setPageSize(9));
         assertThat(page.getNodesCount()).isEqualTo(9);
         assertThat(page.getNextPageToken()).isEmpty();
     }
 
     @Test
-    void thePageToken_holdsTheLastIdAndTheFirstPagesRevision_thoughTheListChanges() {
-        GetNodesResponse first = ask(GetNodesRequest.newBuilder().setPageSize(2));
-        alpha.settle(Kind.EXPIRE, 3);
+    void thePageToken_keepsTheLastIdAndTheFirstPagesRevision_whileTheListChanges() {
+        GetNodesResponse first = getNodes(GetNodesRequest.newBuilder().setPageSize(2));
+        alpha.applyVerdict(Kind.EXPIRE, 3);
         GetNodesResponse second =
-                ask(GetNodesRequest.newBuilder().setPageSize(2).setPageToken(first.getNextPageToken()));
+                getNodes(GetNodesRequest.newBuilder().setPageSize(2).setPageToken(first.getNextPageToken()));
         assertThat(ids(second)).containsExactly(4, 6);
         assertThat(PageToken.decode(second.getNextPageToken())).isEqualTo(new PageToken(6, first.getRevision()));
     }
 
     @Test
-    void whatTheCallerKnows_isNotSentAgain_butOnlyOfThisRegistry() {
-        GetNodesResponse all = ask(GetNodesRequest.newBuilder());
+    void aKnownRevision_isReportedUnchanged_onlyForTheSameRegistry() {
+        GetNodesResponse all = getNodes(GetNodesRequest.newBuilder());
         GetNodesRequest.Builder again = GetNodesRequest.newBuilder()
                 .setKnownRevision(all.getRevision())
                 .setKnownRegistryId(all.getRegistryId());
-        assertThat(ask(again).getUnchanged()).isTrue();
-        assertThat(ask(again).getNodesCount()).isZero();
-        assertThat(ask(again.build().toBuilder().setKnownRegistryId("another")).getUnchanged())
+        assertThat(getNodes(again).getUnchanged()).isTrue();
+        assertThat(getNodes(again).getNodesCount()).isZero();
+        assertThat(getNodes(again.build().toBuilder().setKnownRegistryId("another"))
+                        .getUnchanged())
                 .isFalse();
-        alpha.settle(Kind.RECOVER, 4);
-        assertThat(ask(again).getUnchanged()).isFalse();
+        alpha.applyVerdict(Kind.RECOVER, 4);
+        assertThat(getNodes(again).getUnchanged()).isFalse();
     }
 
-    /** A registry that was put back in time comes to the same revision again. */
+    /**
+     * A registry that was restored from a backup starts a new branch of its history, and reuses revision numbers for
+     * different contents. Verifies that the reply is not "unchanged" if the client's revision number is current but
+     * belongs to another branch.
+     */
     @Test
-    void w1_aRevisionOfAnotherBranch_isNeverUnchanged_andAnAlarm() {
-        GetNodesResponse all = ask(GetNodesRequest.newBuilder());
+    void w1_aRevisionFromAnotherBranch_isNeverUnchanged_andRaisesAnAlarm() {
+        GetNodesResponse all = getNodes(GetNodesRequest.newBuilder());
         GetNodesRequest.Builder again = GetNodesRequest.newBuilder()
                 .setKnownRevision(all.getRevision())
                 .setKnownRegistryId(all.getRegistryId())
                 .setKnownBranch(all.getBranch());
-        assertThat(ask(again).getUnchanged()).isTrue();
+        assertThat(getNodes(again).getUnchanged()).isTrue();
         assertThat(alpha.alarms.all()).isEmpty();
-        assertThat(ask(again.setKnownBranch(all.getBranch() + 1)).getUnchanged())
+        assertThat(getNodes(again.setKnownBranch(all.getBranch() + 1)).getUnchanged())
                 .isFalse();
         assertThat(alpha.alarms.all()).singleElement().satisfies(alarm -> {
-            assertThat(alarm.subject()).isEqualTo(Alarm.Subject.of(Alarm.Matter.WENT_BACK, ServedNamespace.ALPHA));
-            assertThat(alarm.remedy()).contains("only copies made by scripts/backup");
+            assertThat(alarm.subject()).isEqualTo(Alarm.Subject.of(Alarm.AlarmType.ROLLED_BACK, ServedNamespace.ALPHA));
+            assertThat(alarm.remedy()).contains("only from backups made by scripts/backup");
         });
     }
 
-    /** The event loop is everybody's. */
+    /**
+     * Verifies that long node lists are built on the executor, because building them on the event loop would delay all
+     * tenants.
+     */
     @Test
-    void longLists_areMadeElsewhere_shortOnesAtOnce() {
-        for (int id = 11; id <= RegistryService.SHORT_LIST; id++) {
+    void longLists_areBuiltOnTheExecutor_andShortListsInline() {
+        for (int id = 11; id <= RegistryService.MAX_INLINE_NODES; id++) {
             Registrations.register(alpha.namespace(), id, id);
         }
-        ask(GetNodesRequest.newBuilder());
-        assertThat(alpha.listed).hasValue(0);
-        Registrations.register(alpha.namespace(), RegistryService.SHORT_LIST + 1, 1);
-        assertThat(ids(ask(GetNodesRequest.newBuilder().addCapabilities("gossip"))))
+        getNodes(GetNodesRequest.newBuilder());
+        assertThat(alpha.offloadedLists).hasValue(0);
+        Registrations.register(alpha.namespace(), RegistryService.MAX_INLINE_NODES + 1, 1);
+        assertThat(ids(getNodes(GetNodesRequest.newBuilder().addCapabilities("gossip"))))
                 .containsExactly(2, 4, 6, 8, 10);
-        assertThat(alpha.listed).hasValue(1);
+        assertThat(alpha.offloadedLists).hasValue(1);
     }
 
     @Test
-    void badFilters_areNamed() {
+    void invalidFilters_areRefusedWithTheFieldName() {
         assertRefused(GetNodesRequest.newBuilder().addStatuses("alive"), "statuses: ");
         assertRefused(GetNodesRequest.newBuilder().setPageSize(-1), "page_size: -1 ");
         assertRefused(GetNodesRequest.newBuilder().setPageSize(10_001), "page_size: 10001 ");
@@ -151,17 +164,17 @@ class GetNodesTest {
         assertRefused(GetNodesRequest.newBuilder().setRequestingNodeId(-1), "requesting_node_id: -1 ");
     }
 
-    private void assertRefused(GetNodesRequest.Builder request, String beginning) {
-        assertThatThrownBy(() -> ask(request))
+    private void assertRefused(GetNodesRequest.Builder request, String prefix) {
+        assertThatThrownBy(() -> getNodes(request))
                 .isInstanceOf(RefusedException.class)
-                .hasMessageStartingWith(beginning);
+                .hasMessageStartingWith(prefix);
     }
 
     private static List<Integer> ids(GetNodesResponse response) {
         return response.getNodesList().stream().map(NodeInfo::getNodeId).toList();
     }
 
-    private GetNodesResponse ask(GetNodesRequest.Builder request) {
+    private GetNodesResponse getNodes(GetNodesRequest.Builder request) {
         return alpha.getNodes(ServedNamespace.OPERATOR, request.build());
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
-import io.rollcall.server.failure.DeferredRefusal;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.DeferredRefusal;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
@@ -22,12 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who leads, and who says so. Node 1 founded the cluster, node 2 joined it. */
+/** Tests GetLeader and UpdateLeader. Node 1 has bootstrapped the cluster, and node 2 has joined it. */
 class LeaderServiceTest {
     private ServedNamespace alpha;
 
     @BeforeEach
-    void twoNodes() throws Exception {
+    void registerTwoNodes() throws Exception {
         alpha = new ServedNamespace();
         Registrations.register(alpha.namespace(), 1, 1);
         Registrations.register(alpha.namespace(), 2, 2);
@@ -39,30 +39,30 @@ class LeaderServiceTest {
     }
 
     @Test
-    void theLeader_isSaid_orThatNoneIsKnown() {
-        GetLeaderResponse led = ask();
-        assertThat(led.getLeader().getNodeId()).isEqualTo(1);
-        assertThat(led.getMessage()).isEmpty();
-        assertThat(led.hasConflict()).isFalse();
+    void getLeader_returnsTheLeader_orAMessageIfThereIsNone() {
+        GetLeaderResponse withLeader = getLeader();
+        assertThat(withLeader.getLeader().getNodeId()).isEqualTo(1);
+        assertThat(withLeader.getMessage()).isEmpty();
+        assertThat(withLeader.hasConflict()).isFalse();
         Registrations.remove(alpha.namespace(), 1);
-        GetLeaderResponse leaderless = ask();
+        GetLeaderResponse leaderless = getLeader();
         assertThat(leaderless.hasLeader()).isFalse();
         assertThat(leaderless.getMessage()).isEqualTo("no leader is known");
     }
 
     @Test
-    void aReport_isAccepted_andSaidFromThenOn() {
+    void anAcceptedReport_isReturnedByGetLeader() {
         UpdateLeaderResponse accepted =
                 report(2, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(1));
         assertThat(accepted.getStatus()).isEqualTo("updated");
         assertThat(accepted.getLeaderId()).isEqualTo(2);
         assertThat(accepted.getTerm()).isEqualTo(1);
         assertThat(accepted.getMessage()).isEmpty();
-        assertThat(ask().getLeader().getNodeId()).isEqualTo(2);
+        assertThat(getLeader().getLeader().getNodeId()).isEqualTo(2);
     }
 
     @Test
-    void aReportWithoutATerm_isAccepted_whereNoTermIsKnown() {
+    void aReportWithoutATerm_isAccepted_whileNoTermIsKnown() {
         UpdateLeaderResponse accepted =
                 report(1, UpdateLeaderRequest.newBuilder().setLeaderId(2));
         assertThat(accepted.getStatus()).isEqualTo("updated");
@@ -71,14 +71,14 @@ class LeaderServiceTest {
     }
 
     @Test
-    void aSecondLeaderOfATerm_isNotAccepted_andSaidAsAConflict() {
+    void aSecondLeaderForATerm_isRefused_andReportedAsAConflict() {
         report(1, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7));
         UpdateLeaderResponse failed =
                 report(2, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(7));
         assertThat(failed.getStatus()).isEqualTo("failed");
         assertThat(failed.getLeaderId()).isEqualTo(1);
         assertThat(failed.getMessage()).startsWith("term: 7 ");
-        assertThat(ask().getConflict())
+        assertThat(getLeader().getConflict())
                 .isEqualTo(LeaderConflict.newBuilder()
                         .setTerm(7)
                         .setLeaderId(1)
@@ -87,40 +87,44 @@ class LeaderServiceTest {
                         .build());
     }
 
-    /** Planted bug: only accepted reports were kept, so that the node that disagrees looked like one that agrees. */
+    /**
+     * Verifies that refused leader reports are recorded as well as accepted ones, so that the console can show which
+     * nodes disagree with the registry about the leader.
+     */
     @Test
-    void whatANodeNamedLast_isKept_alsoIfItWasRefused() {
+    void aNodesLatestReport_isRecorded_evenIfRefused() {
         report(1, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7));
         report(2, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7));
-        assertThat(claim(2)).hasValueSatisfying(claim -> assertThat(claim.isOnRecord(leader()))
+        assertThat(claim(2)).hasValueSatisfying(claim -> assertThat(claim.agreesWith(leader()))
                 .isTrue());
         report(2, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(6));
         assertThat(claim(2)).hasValueSatisfying(claim -> {
             assertThat(claim.leader()).isEqualTo(NodeId.of(2));
             assertThat(claim.term()).isEqualTo(6);
             assertThat(claim.refusal()).startsWith("term: 6 (expected: > 7");
-            assertThat(claim.isOnRecord(leader())).isFalse();
+            assertThat(claim.agreesWith(leader())).isFalse();
         });
         assertThat(claim(1))
                 .hasValueSatisfying(claim -> assertThat(claim.refusal()).isEmpty());
 
-        // A leader that is gone stays on record for its term.
+        // Removing a node deletes the leader report that the node sent. After the leader is removed, other nodes'
+        // reports that name the removed leader still count as agreeing with the registry.
         Registrations.remove(alpha.namespace(), 1);
         assertThat(alpha.claims.of(ServedNamespace.ALPHA, session(1, 1))).isEmpty();
         report(2, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(8));
         Registrations.register(alpha.namespace(), 3, 3);
         report(3, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(8));
         Registrations.remove(alpha.namespace(), 2);
-        assertThat(claim(3)).hasValueSatisfying(claim -> assertThat(claim.isOnRecord(leader()))
+        assertThat(claim(3)).hasValueSatisfying(claim -> assertThat(claim.agreesWith(leader()))
                 .isTrue());
     }
 
     @Test
-    void whatAnEarlierSessionNamed_isNotOfTheNewOne() {
+    void aReportFromAnEarlierSession_isNotAttributedToTheNewSession() {
         report(2, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(7));
         Registrations.register(alpha.namespace(), 2, 22);
         assertThat(claim(2)).isEmpty();
-        report(2, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(8)); // by the earlier one
+        report(2, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(8)); // Sent by the replaced session.
         assertThat(claim(2)).isEmpty();
     }
 
@@ -139,8 +143,8 @@ class LeaderServiceTest {
     }
 
     @Test
-    void badFields_areNamed() {
-        assertRefused(UpdateLeaderRequest.newBuilder().setLeaderId(0), "leader_id: 0 (expected: 1..2147483647)");
+    void invalidFields_areRefusedWithTheFieldName() {
+        assertRefused(UpdateLeaderRequest.newBuilder().setLeaderId(0), "leader_id: 0 (expected: 1 to 2147483647)");
         assertRefused(UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(0), "term: 0 (expected: 1 or more)");
     }
 
@@ -151,28 +155,31 @@ class LeaderServiceTest {
                 .hasMessage(message);
     }
 
-    /** Every report that changes something is more than the record adds up. */
+    /**
+     * Verifies that a node that has exceeded its write rate may repeat a leader report, but may not report a new term.
+     */
     @Test
-    void aboveItsRate_aNodeMayRepeatWhatIsKnown_butSayNothingNew() {
+    void aRateLimitedNode_mayRepeatAReport_butNotChangeTheLeaderState() {
         UpdateLeaderRequest.Builder known =
                 UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7);
         report(1, known);
-        RefusedException aboveRate = Refusal.RATE_EXCEEDED.because("above its rate");
-        Context.current().withValue(DeferredRefusal.KEY, aboveRate).run(() -> {
+        RefusedException rateRefusal = Refusal.RATE_EXCEEDED.because("write rate exceeded");
+        Context.current().withValue(DeferredRefusal.KEY, rateRefusal).run(() -> {
             assertThat(report(1, known).getStatus()).isEqualTo("updated");
-            assertThatThrownBy(() -> report(1, known.setTerm(8))).isSameAs(aboveRate);
+            assertThatThrownBy(() -> report(1, known.setTerm(8))).isSameAs(rateRefusal);
         });
-        assertThat(ask().getTerm()).isEqualTo(7);
+        assertThat(getLeader().getTerm()).isEqualTo(7);
     }
 
-    private GetLeaderResponse ask() {
-        return alpha.answer(ServedNamespace.node(1), alpha.leaders::getLeader);
+    private GetLeaderResponse getLeader() {
+        return alpha.invoke(ServedNamespace.node(1), alpha.leaders::getLeader);
     }
 
-    /** Of a node whose incarnation is as its id. */
-    private UpdateLeaderResponse report(int by, UpdateLeaderRequest.Builder request) {
-        return alpha.answer(
-                ServedNamespace.node(by),
-                reply -> alpha.leaders.updateLeader(request.setIncarnation(by).build(), reply));
+    /** Sends a leader report from the given node, using the node's id as its incarnation number (session id). */
+    private UpdateLeaderResponse report(int reporter, UpdateLeaderRequest.Builder request) {
+        return alpha.invoke(
+                ServedNamespace.node(reporter),
+                reply -> alpha.leaders.updateLeader(
+                        request.setIncarnation(reporter).build(), reply));
     }
 }

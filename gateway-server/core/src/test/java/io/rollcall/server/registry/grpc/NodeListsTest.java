@@ -6,10 +6,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.NodeInfo;
@@ -28,10 +28,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Kept encodings, beside the messages that they stand for.
- *
- * <p>Planted bugs: an entry's bytes stay when the node has changed; last-seen times are never renewed; the list of a
- * registration has the field number of GetNodes; a part leaves out the node after it.
+ * Verifies that node lists built from cached encodings parse to the same protobuf messages as lists built from scratch.
  */
 class NodeListsTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
@@ -42,11 +39,11 @@ class NodeListsTest {
     private final TestClock clock = new TestClock(Instant.parse("2026-11-01T12:00:00.250Z"));
     private final RegistryMessages messages = new RegistryMessages(leases, clock);
     private final NodeLists lists = new NodeLists(messages, ticker::nanos);
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
-    private void advance(Duration by) {
-        ticker.advance(by);
-        clock.advance(by);
+    private void advance(Duration duration) {
+        ticker.advance(duration);
+        clock.advance(duration);
     }
 
     private List<NodeInfo> expected() {
@@ -66,18 +63,19 @@ class NodeListsTest {
     }
 
     private EncodedReply reply(int field) {
-        NodeQuery.Found all = ALL.find(alpha.state(), 0, Long.MAX_VALUE);
+        NodeQuery.Result all = ALL.find(alpha.state(), 0, Long.MAX_VALUE);
         return EncodedReply.of(GetNodesResponse.getDefaultInstance(), lists.entries(field, ALPHA, all));
     }
 
     @Test
-    void aList_isWhatTheNodesAreNow_whateverChangedSinceTheLastOne() throws IOException {
+    void aList_reflectsTheCurrentNodes_afterRandomChanges() throws IOException {
         Random random = new Random(11);
         for (int step = 0; step < 2_000; step++) {
             int id = 1 + random.nextInt(150);
             if (random.nextInt(3) == 0 && alpha.state().nodes().size() > 0) {
-                int some = alpha.state().nodes().values().iterator().next().id().value();
-                alpha.expire(random.nextBoolean() ? some : lastId());
+                int firstId =
+                        alpha.state().nodes().values().iterator().next().id().value();
+                alpha.expire(random.nextBoolean() ? firstId : lastId());
             } else {
                 alpha.register(id, step + 1);
             }
@@ -98,12 +96,12 @@ class NodeListsTest {
     }
 
     @Test
-    void lastSeen_isRenewedAfterHalfASecond_andNotBefore() throws IOException {
+    void lastSeen_isRefreshedAfterHalfASecond_andNotBefore() throws IOException {
         alpha.register(1, 11);
-        leases.decides(ALPHA, alpha.state(), Tenure.FOREVER);
+        leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
         double first = listed().get(0).getLastSeen();
         advance(Duration.ofMillis(499));
-        leases.beat(ALPHA, alpha.state().nodes().values().iterator().next().id(), 11)
+        leases.renew(ALPHA, alpha.state().nodes().values().iterator().next().id(), 11)
                 .join();
         assertThat(listed().get(0).getLastSeen()).isEqualTo(first);
         advance(Duration.ofMillis(1));
@@ -112,20 +110,20 @@ class NodeListsTest {
     }
 
     @Test
-    void parts_followEachOther_withoutGapOrRepetition() throws InvalidProtocolBufferException, IOException {
+    void parts_areConsecutive_withoutGapsOrDuplicates() throws InvalidProtocolBufferException, IOException {
         for (int id = 1; id <= 300; id++) {
             alpha.register(id, id);
         }
-        for (int mostBytes : List.of(0, 100, 1_000, 5_000, 1 << 20)) {
+        for (int maxBytes : List.of(0, 100, 1_000, 5_000, 1 << 20)) {
             List<NodeInfo> all = new ArrayList<>();
             int after = 0;
             NodeLists.Part part;
             do {
-                part = lists.part(ALPHA, alpha.state().nodes(), after, mostBytes, false);
+                part = lists.part(ALPHA, alpha.state().nodes(), after, maxBytes, false);
                 WatchSnapshot snapshot = parsed(part).getSnapshot();
                 assertThat(snapshot.getNodesCount()).isPositive();
                 if (snapshot.getNodesCount() > 1) {
-                    assertThat(part.entries().size()).isLessThanOrEqualTo(mostBytes);
+                    assertThat(part.entries().size()).isLessThanOrEqualTo(maxBytes);
                 }
                 all.addAll(snapshot.getNodesList());
                 after = part.lastId();
@@ -139,7 +137,7 @@ class NodeListsTest {
     }
 
     @Test
-    void aPart_takesAsManyAsFit_toTheByte() throws IOException {
+    void aPart_isFilledExactlyUpToTheByteLimit() throws IOException {
         for (int id = 1; id <= 3; id++) {
             alpha.register(id, id);
         }
@@ -152,8 +150,8 @@ class NodeListsTest {
         assertThat(ids(one)).containsExactly(2);
     }
 
-    private NodeLists.Part part(int after, int mostBytes) {
-        return lists.part(ALPHA, alpha.state().nodes(), after, mostBytes, false);
+    private NodeLists.Part part(int after, int maxBytes) {
+        return lists.part(ALPHA, alpha.state().nodes(), after, maxBytes, false);
     }
 
     private static List<Integer> ids(NodeLists.Part part) throws IOException {
@@ -171,7 +169,7 @@ class NodeListsTest {
     }
 
     @Test
-    void aReply_knowsItsLength_howeverItIsRead() throws IOException {
+    void aReply_reportsItsRemainingLength_whetherReadOrDrained() throws IOException {
         alpha.register(1, 11);
         EncodedReply drained = reply(GetNodesResponse.NODES_FIELD_NUMBER);
         int length = drained.available();
@@ -190,8 +188,8 @@ class NodeListsTest {
 
         EncodedReply inPieces = reply(GetNodesResponse.NODES_FIELD_NUMBER);
         assertThat(inPieces.read(new byte[5], 0, 5)).isEqualTo(5);
-        for (int left = length - 5; left > 0; left--) {
-            assertThat(inPieces.available()).isEqualTo(left);
+        for (int remaining = length - 5; remaining > 0; remaining--) {
+            assertThat(inPieces.available()).isEqualTo(remaining);
             assertThat(inPieces.read()).isNotNegative();
         }
         assertThat(inPieces.read(new byte[5], 0, 5)).isEqualTo(-1);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,8 +14,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 /**
- * What nodes write about themselves, and the tokens of pages: refused as a bad field, or taken as it is. In the normal
- * run only the inputs kept beside are tried; with {@code JAZZER_FUZZ=1} new ones are made.
+ * Fuzzes the validation of node details and page tokens. Every input must be either refused with {@code BAD_FIELD} or
+ * accepted with its values intact. A normal test run replays only the checked-in inputs. Set {@code JAZZER_FUZZ=1} to
+ * generate new inputs.
  */
 @Tag("fuzz")
 class RegistryFuzzTest {
@@ -37,12 +38,12 @@ class RegistryFuzzTest {
             assertThat(details).isEqualTo(new NodeDetails(details.host(), port, capabilities, metadata));
             assertThat(NodeFields.details(details.host(), port, capabilities, metadata))
                     .isEqualTo(details);
-            assertThat(details.metadataBytes()).isLessThanOrEqualTo(NodeFields.MOST_METADATA_BYTES);
+            assertThat(details.metadataBytes()).isLessThanOrEqualTo(NodeFields.MAX_METADATA_BYTES);
             assertThat(port).isBetween(1, 65_535);
             assertThat(details.host()).doesNotContainAnyWhitespaces().doesNotContain("/", "<", "'", "\"", "[", "]");
             assertThat(details.toString().codePoints())
-                    .noneMatch(
-                            letter -> Character.isISOControl(letter) || Character.getType(letter) == Character.FORMAT);
+                    .noneMatch(codePoint ->
+                            Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.FORMAT);
         } catch (RefusedException refused) {
             assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD);
             assertThat(refused.getMessage()).matches("[a-z_ ]+: .*\\(expected: .*\\)");

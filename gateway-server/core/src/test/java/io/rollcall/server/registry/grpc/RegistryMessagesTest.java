@@ -10,11 +10,11 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Change;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.BootstrapState;
 import io.rollcall.v1.LeaderConflict;
@@ -29,7 +29,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The registry's state as the wire says it. Node 1 founded the cluster, node 2 joined it. */
+/**
+ * Tests the conversion of registry state to protobuf messages. Node 1 has bootstrapped the cluster, and node 2 has
+ * joined it.
+ */
 class RegistryMessagesTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
 
@@ -37,16 +40,16 @@ class RegistryMessagesTest {
     private final Leases leases = new Leases(ticker);
     private final TestClock clock = new TestClock(Instant.parse("2026-11-01T12:00:00.250Z"));
     private final RegistryMessages messages = new RegistryMessages(leases, clock);
-    private final DecidedNamespace alpha = new DecidedNamespace();
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     @BeforeEach
-    void twoNodes() {
+    void registerTwoNodes() {
         alpha.register(1, 11);
         alpha.register(2, 22);
     }
 
     @Test
-    void theFounder_leads_untilItsLeaseEnds() {
+    void theBootstrapNode_isLeader_untilItsLeaseExpires() {
         assertThat(RegistryMessages.leaderId(alpha.state())).isEqualTo(1);
         assertThat(messages.leader(ALPHA, alpha.state()).map(NodeInfo::getNodeId))
                 .contains(1);
@@ -58,17 +61,17 @@ class RegistryMessagesTest {
     }
 
     @Test
-    void theBootstrap_isSaidWithItsFounder() {
+    void theBootstrapState_includesTheBootstrapNode() {
         assertThat(messages.bootstrap(alpha.state().bootstrap()))
                 .isEqualTo(BootstrapState.newBuilder()
                         .setEpoch(1)
-                        .setFounderId(1)
+                        .setBootstrapNodeId(1)
                         .setConfirmed(true)
                         .build());
     }
 
     @Test
-    void aConflict_isSaidWithBothAndTheReporter_alsoToWatchers() {
+    void aConflict_includesBothNodesAndTheReporter_alsoForWatchers() {
         alpha.report(1, 11, 1, 7);
         assertThat(messages.conflict(alpha.state())).isEmpty();
         alpha.register(3, 33);
@@ -89,15 +92,18 @@ class RegistryMessagesTest {
     }
 
     @Test
-    void aChange_isSaidAsWhatItIs() {
+    void eachKindOfChange_isConvertedToItsMessage() {
         Node node = alpha.state().node(NodeId.of(2)).orElseThrow();
         assertThat(messages.change(ALPHA, new Change.NodeChanged(node, Optional.empty())))
                 .isEqualTo(WatchChange.newBuilder()
                         .setRevision(node.revision())
                         .setNode(messages.node(ALPHA, node))
                         .build());
-        assertThat(messages.change(ALPHA, new Change.NodeGone(8, NodeId.of(2), Optional.empty())))
-                .isEqualTo(WatchChange.newBuilder().setRevision(8).setGone(2).build());
+        assertThat(messages.change(ALPHA, new Change.NodeRemoved(8, NodeId.of(2), Optional.empty())))
+                .isEqualTo(WatchChange.newBuilder()
+                        .setRevision(8)
+                        .setRemovedNodeId(2)
+                        .build());
         LeaderRegister leader = alpha.state().leader();
         assertThat(messages.change(ALPHA, new Change.LeaderChanged(9, leader)))
                 .isEqualTo(WatchChange.newBuilder()
@@ -110,13 +116,13 @@ class RegistryMessagesTest {
                         .setRevision(10)
                         .setBootstrap(BootstrapState.newBuilder()
                                 .setEpoch(1)
-                                .setFounderId(1)
+                                .setBootstrapNodeId(1)
                                 .setConfirmed(true))
                         .build());
     }
 
     @Test
-    void timesOfANode_areInSeconds_withFractions() {
+    void nodeTimestamps_areInFractionalSeconds() {
         Session session = new Session(NodeId.of(1), new Incarnation(11, false));
         Node node = new Node(
                 session,
@@ -126,11 +132,11 @@ class RegistryMessagesTest {
                 1,
                 Instant.ofEpochSecond(1_000, 500_000_000),
                 3);
-        leases.decides(ALPHA, alpha.state(), Tenure.FOREVER);
+        leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
         ticker.advance(Duration.ofSeconds(2));
-        NodeInfo said = messages.node(ALPHA, node);
-        assertThat(said.getJoinTimestamp()).isEqualTo(1_000.5);
-        assertThat(said.getLastSeen())
+        NodeInfo info = messages.node(ALPHA, node);
+        assertThat(info.getJoinTimestamp()).isEqualTo(1_000.5);
+        assertThat(info.getLastSeen())
                 .isEqualTo(Instant.parse("2026-11-01T11:59:58Z").getEpochSecond() + 0.25);
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.rollcall.server.admission.AlmostPaidRead;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.admission.ReadCostProbe;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Change;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What callers are told of registrations, removals, resets and counts. Lists: {@link GetNodesTest}. */
+/** Tests the replies to RegisterNode, RemoveNode, ResetBootstrap and GetStats. {@link GetNodesTest} covers GetNodes. */
 class RegistryServiceTest {
     private ServedNamespace alpha;
 
@@ -48,12 +48,12 @@ class RegistryServiceTest {
     }
 
     @Test
-    void theFirst_isToldToFound_andLeads_theNextToJoin() {
+    void theFirstNode_bootstrapsAndIsLeader_andTheNextNodeJoins() {
         RegisterNodeResponse first = register(1);
         assertThat(first.getStatus()).isEqualTo("registered");
         assertThat(first.getNodeId()).isEqualTo(1);
         assertThat(first.getIsBootstrap()).isTrue();
-        assertThat(first.getMessage()).isEqualTo("found the cluster");
+        assertThat(first.getMessage()).isEqualTo("bootstrap the cluster");
         assertThat(first.getLeader().getNodeId()).isEqualTo(1);
         assertThat(first.getNodesList()).isEmpty();
         assertThat(first.getHeartbeatIntervalMs()).isEqualTo(10_000);
@@ -68,7 +68,7 @@ class RegistryServiceTest {
     }
 
     @Test
-    void aRepeatedRegistration_isAnUpdate_withTheSameAnswer() {
+    void aRepeatedRegistration_isAnUpdate_withTheSameGrant() {
         register(1);
         RegisterNodeResponse again = register(1);
         assertThat(again.getStatus()).isEqualTo("updated");
@@ -76,19 +76,19 @@ class RegistryServiceTest {
     }
 
     @Test
-    void aRepeatedRegistration_whoseLeaseHasEndedMeanwhile_isRefused() {
+    void aRepeatedRegistration_whoseSessionEndedConcurrently_isRefused() {
         register(1);
         alpha.leases.committed(
                 ServedNamespace.ALPHA,
                 NamespaceState.empty(Instant.EPOCH),
-                List.of(new LogEntry(new Change.NodeGone(9, NodeId.of(1), Optional.empty()), 1)));
+                List.of(new LogEntry(new Change.NodeRemoved(9, NodeId.of(1), Optional.empty()), 1)));
         assertThatThrownBy(() -> register(1))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.SESSION_ENDED));
     }
 
     @Test
-    void theOthers_areListedUpToTheLimit_withoutOneAll() {
+    void otherNodes_areListedUpToTheLimit_orAllWithoutALimit() {
         register(1);
         register(2);
         register(3);
@@ -100,7 +100,7 @@ class RegistryServiceTest {
     }
 
     @Test
-    void theOthers_areThoseOnBothSidesOfTheCaller() {
+    void otherNodes_includeLowerAndHigherIdsThanTheCaller() {
         register(1);
         register(2);
         register(3);
@@ -110,28 +110,32 @@ class RegistryServiceTest {
                 .containsExactly(tuple(1, "10.0.0.1"), tuple(3, "10.0.0.3"), tuple(4, "10.0.0.4"));
     }
 
-    /** Three nodes are looked at: those that are listed, and the caller. */
+    /**
+     * Verifies that every node examined for a node list counts toward the read rate limit, even if the node is not
+     * returned. Each call here examines three nodes: the two returned nodes, and the calling node, which is excluded
+     * from the list.
+     */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void aList_costsWhatWasLookedAt(int nodesLeft) {
+    void aList_isChargedForEveryNodeExamined(int nodesLeft) {
         register(1);
         register(2);
         register(3);
-        AlmostPaidRead registering = new AlmostPaidRead(nodesLeft);
+        ReadCostProbe registering = new ReadCostProbe(nodesLeft);
         registering.context().run(() -> register(3));
-        assertThat(registering.costsMore()).isEqualTo(nodesLeft < 3);
-        AlmostPaidRead listing = new AlmostPaidRead(nodesLeft);
+        assertThat(registering.wasChargedExtra()).isEqualTo(nodesLeft < 3);
+        ReadCostProbe listing = new ReadCostProbe(nodesLeft);
         listing.context().run(() -> {
             GetNodesResponse list = alpha.getNodes(
                     ServedNamespace.node(3),
                     GetNodesRequest.newBuilder().setRequestingNodeId(3).build());
             assertThat(list.getNodesCount()).isEqualTo(2);
         });
-        assertThat(listing.costsMore()).isEqualTo(nodesLeft < 3);
+        assertThat(listing.wasChargedExtra()).isEqualTo(nodesLeft < 3);
     }
 
     @Test
-    void aRemovedNode_isGone_asIsSaidOnce() {
+    void removingANodeTwice_returnsRemoved_thenNotFound() {
         register(1);
         RemoveNodeResponse removed = remove(ServedNamespace.node(1), 1);
         assertThat(removed.getStatus()).isEqualTo("removed");
@@ -140,20 +144,22 @@ class RegistryServiceTest {
         RemoveNodeResponse gone = remove(ServedNamespace.node(1), 1);
         assertThat(gone.getStatus()).isEqualTo("not_found");
         assertThat(gone.getNodeId()).isEqualTo(1);
-        assertThat(gone.getMessage()).isEqualTo("node 1: not registered in this session");
+        assertThat(gone.getMessage())
+                .isEqualTo(
+                        "node 1 is not registered, or is registered with a different incarnation than the one in the request");
     }
 
     @Test
-    void anOperator_removesWhicheverSessionIsThere_aNodeOnlyItsOwn() {
+    void anOperator_canRemoveAnySession_butANodeOnlyItsOwn() {
         register(1);
         assertThat(remove(ServedNamespace.node(1), 0).getStatus()).isEqualTo("not_found");
         assertThat(remove(ServedNamespace.OPERATOR, 0).getStatus()).isEqualTo("removed");
     }
 
     @Test
-    void aReset_isAnsweredWithTheNewEpoch() {
+    void aReset_returnsTheNewEpoch() {
         register(1);
-        ResetBootstrapResponse reset = alpha.answer(
+        ResetBootstrapResponse reset = alpha.invoke(
                 ServedNamespace.OPERATOR,
                 reply -> alpha.service.resetBootstrap(
                         ResetBootstrapRequest.newBuilder()
@@ -165,15 +171,15 @@ class RegistryServiceTest {
     }
 
     @Test
-    void statistics_countNodesByStatus_andSecondsSinceTheStart() {
+    void statistics_includeNodeCountsByStatus_andUptimeInSeconds() {
         for (int id = 1; id <= 6; id++) {
             register(id);
         }
-        alpha.settle(Kind.SUSPECT, 4);
-        alpha.settle(Kind.EXPIRE, 5);
-        alpha.settle(Kind.EXPIRE, 6);
+        alpha.applyVerdict(Kind.SUSPECT, 4);
+        alpha.applyVerdict(Kind.EXPIRE, 5);
+        alpha.applyVerdict(Kind.EXPIRE, 6);
         alpha.clock.advance(Duration.ofMillis(1_500));
-        GetStatsResponse stats = alpha.answer(ServedNamespace.OPERATOR, alpha.service::getStats);
+        GetStatsResponse stats = alpha.invoke(ServedNamespace.OPERATOR, alpha.service::getStats);
         assertThat(stats.getTotalNodes()).isEqualTo(6);
         assertThat(stats.getActiveNodes()).isEqualTo(4);
         assertThat(stats.getSuspectedNodes()).isEqualTo(1);
@@ -191,7 +197,7 @@ class RegistryServiceTest {
                 .setIncarnation(node);
     }
 
-    /** A node whose incarnation is as its id. */
+    /** Registers a node, using its id as its incarnation number (session id). */
     private RegisterNodeResponse register(int node) {
         return register(request(node));
     }
@@ -205,6 +211,6 @@ class RegistryServiceTest {
                 .setNodeId(1)
                 .setIncarnation(incarnation)
                 .build();
-        return alpha.answer(caller, reply -> alpha.service.removeNode(request, reply));
+        return alpha.invoke(caller, reply -> alpha.service.removeNode(request, reply));
     }
 }

@@ -7,8 +7,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.rollcall.server.registry.Branches;
-import io.rollcall.server.registry.DecidedNamespace;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.v1.GatewayProto;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.NodeInfo;
@@ -18,13 +18,19 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Every reply says of which state it tells, each in the fields that it has. */
+/**
+ * Verifies that the common reply fields, such as the revision, epoch, registry id and branch, are set in every reply
+ * type that has them.
+ */
 class ReplyEnvelopeTest {
     private final ReplyEnvelope envelope = new ReplyEnvelope("the-registry");
 
-    /** Node 1 registered, and reported itself for term 7; all of it under branch 99. */
+    /**
+     * Returns a state in which node 1 has registered and reported itself as leader for term 7. The state is on branch
+     * 99 (a branch is comparable to a PostgreSQL timeline).
+     */
     private static NamespaceState state() {
-        DecidedNamespace alpha = new DecidedNamespace();
+        SynchronousNamespace alpha = new SynchronousNamespace();
         alpha.register(1, 11);
         alpha.report(1, 11, 1, 7);
         return at(alpha.state(), alpha.state().revision());
@@ -41,7 +47,7 @@ class ReplyEnvelopeTest {
     }
 
     @Test
-    void everyReplyOfTheGateway_saysIt_inAllTheFieldsThatItHas() {
+    void everyGatewayReply_hasAllOfItsCommonFieldsSet() {
         NamespaceState state = state();
         Map<String, Object> expected = Map.of(
                 "revision",
@@ -59,20 +65,20 @@ class ReplyEnvelopeTest {
         assertThat(state.revision()).isPositive();
         for (MethodDescriptor method :
                 GatewayProto.getDescriptor().findServiceByName("GatewayService").getMethods()) {
-            DynamicMessage reply = envelope.on(DynamicMessage.newBuilder(method.getOutputType()), state)
+            DynamicMessage reply = envelope.stamp(DynamicMessage.newBuilder(method.getOutputType()), state)
                     .build();
             Map<String, Object> present = new HashMap<>(expected);
             present.keySet().removeIf(name -> method.getOutputType().findFieldByName(name) == null);
-            Map<String, Object> said = new HashMap<>();
+            Map<String, Object> actual = new HashMap<>();
             for (Map.Entry<FieldDescriptor, Object> field : reply.getAllFields().entrySet()) {
-                said.put(field.getKey().getName(), field.getValue());
+                actual.put(field.getKey().getName(), field.getValue());
             }
-            assertThat(said).as(method.getName()).isEqualTo(present).containsKey("branch");
+            assertThat(actual).as(method.getName()).isEqualTo(present).containsKey("branch");
         }
     }
 
     @Test
-    void theOlderField_isHeldAtTheLargestNumber() {
+    void theLegacyRegistryVersion_isCappedAtTheMaximumInt() {
         assertThat(version(Integer.MAX_VALUE - 1L)).isEqualTo(Integer.MAX_VALUE - 1);
         assertThat(version(Integer.MAX_VALUE)).isEqualTo(Integer.MAX_VALUE);
         assertThat(version(Integer.MAX_VALUE + 1L)).isEqualTo(Integer.MAX_VALUE);
@@ -80,16 +86,16 @@ class ReplyEnvelopeTest {
     }
 
     private int version(long revision) {
-        GetLeaderResponse reply = envelope.on(GetLeaderResponse.newBuilder(), at(state(), revision))
+        GetLeaderResponse reply = envelope.stamp(GetLeaderResponse.newBuilder(), at(state(), revision))
                 .build();
         assertThat(reply.getRevision()).isEqualTo(revision);
         return reply.getRegistryVersion();
     }
 
     @Test
-    void aWatchMessage_saysIt_ofARevisionThatIsPast() {
+    void aWatchMessage_canDescribeAPastRevision() {
         WatchNodesResponse message =
-                envelope.at(WatchNodesResponse.newBuilder(), 3, 2, 5).build();
+                envelope.stampRevision(WatchNodesResponse.newBuilder(), 3, 2, 5).build();
         assertThat(message)
                 .isEqualTo(WatchNodesResponse.newBuilder()
                         .setRevision(3)
@@ -100,8 +106,8 @@ class ReplyEnvelopeTest {
     }
 
     @Test
-    void whatIsNoReply_isRefusedAsADefect() {
-        assertThatThrownBy(() -> envelope.on(NodeInfo.newBuilder(), state()))
+    void aMessageThatIsNotAReply_causesAnInternalError() {
+        assertThatThrownBy(() -> envelope.stamp(NodeInfo.newBuilder(), state()))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("rollcall.v1.NodeInfo has no field epoch");
     }

@@ -9,7 +9,7 @@ import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.failure.RefusedException;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.grpc.CurrentCall;
@@ -18,14 +18,14 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.quota.NamespaceQuotas;
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
-import io.rollcall.server.registry.LostBranches;
+import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.SettleLeases;
 import io.rollcall.server.store.InMemoryStore;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.GetNodesRequest;
@@ -46,11 +46,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The namespace alpha and the services that serve it, to be asked in process. */
+/**
+ * A test fixture that serves one namespace, named alpha. Tests call its gRPC service methods directly, without a
+ * network.
+ */
 final class ServedNamespace implements AutoCloseable {
     static final NamespaceName ALPHA = new NamespaceName("alpha");
     static final Caller OPERATOR = new Caller.OperatorCaller(ALPHA, "admin");
-    private static final Settings SETTINGS = TestSettings.INITIAL
+    private static final Settings SETTINGS = TestSettings.DEFAULTS
             .with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(10))
             .with(Setting.NODE_TIMEOUT, Duration.ofSeconds(60))
             .with(Setting.FAILED_RETENTION, Duration.ofHours(1));
@@ -60,8 +63,8 @@ final class ServedNamespace implements AutoCloseable {
     final Leases leases = new Leases(ticker);
     final LeaderClaims claims = new LeaderClaims();
     final Alarms alarms = new Alarms(Clock.systemUTC(), subject -> {});
-    /** How many lists were made elsewhere than on the event loop. */
-    final AtomicInteger listed = new AtomicInteger();
+    /** The number of node lists that were built on the list executor instead of the calling thread. */
+    final AtomicInteger offloadedLists = new AtomicInteger();
 
     final Registry registry;
     final RegistryService service;
@@ -79,9 +82,9 @@ final class ServedNamespace implements AutoCloseable {
                 leases,
                 SETTINGS,
                 new NamespaceQuotas(Map.of(ALPHA, Registrations.UNBOUNDED)),
-                new LostBranches(alarms, System::nanoTime),
+                new LostBranchDetector(alarms, System::nanoTime),
                 task -> {
-                    listed.incrementAndGet();
+                    offloadedLists.incrementAndGet();
                     task.run();
                 },
                 clock,
@@ -97,21 +100,21 @@ final class ServedNamespace implements AutoCloseable {
         return new Caller.NodeCaller(ALPHA, NodeId.of(id));
     }
 
-    void settle(Kind kind, int node) {
+    void applyVerdict(Kind kind, int node) {
         Session session =
                 namespace().state().node(NodeId.of(node)).orElseThrow().session();
         namespace()
-                .submit(new SettleLeases(List.of(new LeaseVerdict(session, kind)), Instant.EPOCH))
+                .submit(new ApplyLeaseVerdicts(List.of(new LeaseVerdict(session, kind)), Instant.EPOCH))
                 .join();
     }
 
     RegisterNodeResponse registerNode(Caller caller, RegisterNodeRequest request) {
-        EncodedReply reply = answer(caller, observer -> service.registerNode(request, observer));
+        EncodedReply reply = invoke(caller, observer -> service.registerNode(request, observer));
         return parsed(RegisterNodeResponse.parser(), reply);
     }
 
     GetNodesResponse getNodes(Caller caller, GetNodesRequest request) {
-        EncodedReply reply = answer(caller, observer -> service.getNodes(request, observer));
+        EncodedReply reply = invoke(caller, observer -> service.getNodes(request, observer));
         return parsed(GetNodesResponse.parser(), reply);
     }
 
@@ -119,22 +122,22 @@ final class ServedNamespace implements AutoCloseable {
         try {
             return parser.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("the reply is no message", e);
+            throw new AssertionError("the reply is not a valid protobuf message", e);
         }
     }
 
     /**
-     * Makes a call and waits until it has ended. Returns its one reply.
+     * Makes a unary call, waits for it to complete, and returns its reply.
      *
-     * @throws RefusedException if it was refused
+     * @throws RefusedException if the call was refused
      */
-    <M> M answer(Caller caller, Consumer<StreamObserver<M>> call) {
-        OneReply<M> reply = new OneReply<>();
+    <M> M invoke(Caller caller, Consumer<StreamObserver<M>> call) {
+        UnaryObserver<M> reply = new UnaryObserver<>();
         Context.current()
                 .withValue(CurrentCall.KEY, new CallIdentity(caller, "", "", "", ""))
                 .run(() -> call.accept(reply));
         try {
-            return reply.whole.orTimeout(1, TimeUnit.MINUTES).join();
+            return reply.result.orTimeout(1, TimeUnit.MINUTES).join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof RefusedException refused) {
                 throw refused;
@@ -148,26 +151,26 @@ final class ServedNamespace implements AutoCloseable {
         registry.close();
     }
 
-    private static final class OneReply<M> implements StreamObserver<M> {
-        private final List<M> heard = new ArrayList<>();
-        private final CompletableFuture<M> whole = new CompletableFuture<>();
+    private static final class UnaryObserver<M> implements StreamObserver<M> {
+        private final List<M> received = new ArrayList<>();
+        private final CompletableFuture<M> result = new CompletableFuture<>();
 
         @Override
         public void onNext(M message) {
-            heard.add(message);
+            received.add(message);
         }
 
         @Override
         public void onError(Throwable failure) {
-            whole.completeExceptionally(failure);
+            result.completeExceptionally(failure);
         }
 
         @Override
         public void onCompleted() {
-            if (heard.size() == 1) {
-                whole.complete(heard.get(0));
+            if (received.size() == 1) {
+                result.complete(received.get(0));
             } else {
-                whole.completeExceptionally(new AssertionError(heard.size() + " replies (expected: 1)"));
+                result.completeExceptionally(new AssertionError(received.size() + " replies (expected: 1)"));
             }
         }
     }

@@ -8,20 +8,20 @@ import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
-import io.rollcall.peer.SilencesReply;
-import io.rollcall.peer.SilencesRequest;
+import io.rollcall.peer.HeartbeatAgesReply;
+import io.rollcall.peer.HeartbeatAgesRequest;
+import io.rollcall.server.cluster.AwaitOwnerInterceptor;
 import io.rollcall.server.cluster.HeldCall;
-import io.rollcall.server.cluster.HoldingInterceptor;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.failure.Refusal;
-import io.rollcall.server.failure.SteppedPatience;
+import io.rollcall.server.error.ManualNoOwnerRetry;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.Caller;
+import io.rollcall.server.liveness.ForwardedHeartbeatService;
 import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.liveness.PassedHeartbeatsService;
-import io.rollcall.server.liveness.SteppedSweeper;
+import io.rollcall.server.liveness.ManualSweeper;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.AuditSink;
@@ -33,13 +33,13 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.SteppedRegistry;
-import io.rollcall.server.registry.Tenure;
 import io.rollcall.server.testing.ManualCall;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -62,13 +62,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several gateways on one etcd, in one thread and on one clock: the real registry, leases and store, and an etcd with
- * character. Requests are lost before or after they take effect, or take effect late; leases end early; the watch is late,
- * repeats itself and loses what was compacted; there is no quorum for a while; gateways die, end, pause, and are cut off in
- * the middle of a commit. Their clocks run up to a per cent apart. Edges hold calls while credentials are withdrawn, and get the
- * owners' digests of silent nodes late.
+ * A deterministic, single-threaded simulation of several gateways that share one etcd. It runs the real registry,
+ * leases and store against a fake etcd, and injects these faults:
  *
- * <p>Whatever a gateway shows, answers or keeps on record is compared at once with what etcd has.
+ * <ul>
+ * <li>Requests are lost before or after they take effect, or take effect late.
+ * <li>etcd leases expire early, and etcd temporarily loses its quorum.
+ * <li>Watches lag, deliver duplicates and miss compacted events.
+ * <li>Gateways crash, shut down, pause, or are partitioned in the middle of a commit. Their clocks drift by up to 1%.
+ * <li>Credentials are revoked while a call is waiting at a gateway.
+ * <li>An owner's report of the time since each node's last heartbeat (a "digest") arrives late.
+ * </ul>
+ *
+ * <p>Every state that a gateway exposes, every reply and every audit record is checked against the content of etcd.
  */
 final class ClusterSimulation {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
@@ -80,38 +86,38 @@ final class ClusterSimulation {
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final SlotRules RULES = new SlotRules(2, TTL, GRACE, Duration.ofSeconds(3));
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
-    private static final Settings SETTINGS = TestSettings.INITIAL
+    private static final Settings SETTINGS = TestSettings.DEFAULTS
             .with(Setting.HEARTBEAT_INTERVAL, Duration.ofMillis(500))
             .with(Setting.NODE_TIMEOUT, TIMEOUT)
             .with(Setting.FAILED_RETENTION, Duration.ofSeconds(2));
-    private static final Duration PATIENCE = TTL.plusSeconds(2);
+    private static final Duration NO_OWNER_TIMEOUT = TTL.plusSeconds(2);
     private static final int GATEWAYS = 3;
     private static final int NODES = 5;
-    private static final int MOST_TOLD = 60;
+    private static final int MAX_REPORTED_EVENTS = 60;
 
     private final Random random;
-    private final FakeEtcd etcd = new FakeEtcd(this::written);
+    private final FakeEtcd etcd = new FakeEtcd(this::onWrite);
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final Gateway[] gateways = new Gateway[GATEWAYS];
     private final Client[] clients = new Client[NODES];
-    /** Requests that etcd will get late. */
-    private final List<TxnRequest> underWay = new ArrayList<>();
-    /** What was committed, and when, by revision of the namespace. */
+    /** Delayed requests that etcd has not received yet. */
+    private final List<TxnRequest> delayedRequests = new ArrayList<>();
+    /** The log entries that etcd has committed, by namespace revision. Gateways are checked against these entries. */
     private final TreeMap<Long, Committed> truth = new TreeMap<>();
 
-    private final ElectionPromises elections = new ElectionPromises(this::require);
+    private final ElectionChecker elections = new ElectionChecker(this::require);
     private final Map<Session, Long> endedAt = new HashMap<>();
-    /** Which gateway began each branch. */
+    /** For each history branch (comparable to a PostgreSQL timeline), the id of the gateway that started the branch. */
     private final Map<Long, String> branches = new HashMap<>();
 
     private final List<String> events = new ArrayList<>();
     private long now = 1_000_000 * MILLI;
-    private long quorumFrom;
+    private long quorumRestoredAt;
     private int takeovers;
-    private @Nullable Broken broken;
-    private boolean isEnding;
+    private @Nullable GuaranteeViolation violation;
+    private boolean isConverging;
 
-    /** @param by the id of the gateway that committed it */
+    /** @param by the id of the gateway that committed the entry */
     private record Committed(LogEntry entry, String by) {}
 
     private record Session(int node, long incarnation) {}
@@ -126,12 +132,12 @@ final class ClusterSimulation {
         }
     }
 
-    /** Ids that are the same in each run. */
-    private static final class Seeded extends SecureRandom {
+    /** A seeded generator, so that ids are the same in every run. */
+    private static final class SeededRandom extends SecureRandom {
         private static final long serialVersionUID = 1;
         private final Random random;
 
-        Seeded(long seed) {
+        SeededRandom(long seed) {
             random = new Random(seed);
         }
 
@@ -146,12 +152,12 @@ final class ClusterSimulation {
         }
     }
 
-    /** What is false about a run. */
-    static final class Broken extends AssertionError {
+    /** Thrown when a run violates a guarantee. */
+    static final class GuaranteeViolation extends AssertionError {
         private static final long serialVersionUID = 1;
 
-        Broken(String what) {
-            super(what);
+        GuaranteeViolation(String message) {
+            super(message);
         }
     }
 
@@ -159,50 +165,62 @@ final class ClusterSimulation {
         private static final long serialVersionUID = 1;
     }
 
-    private void note(String what) {
-        events.add((now / MILLI - 1_000_000) + " ms  " + what);
+    private void logEvent(String event) {
+        events.add((now / MILLI - 1_000_000) + " ms  " + event);
     }
 
-    /** Keeps the first that does not hold: the code that runs may catch what is thrown. */
-    private void require(boolean holds, String promise) {
-        if (!holds && broken == null) {
-            int first = Math.max(0, events.size() - MOST_TOLD);
-            broken = new Broken(promise + "\n  " + String.join("\n  ", events.subList(first, events.size())));
+    /**
+     * Checks a guarantee. The first violation is recorded and thrown at the end of the run, because the code under test
+     * might catch an exception thrown here.
+     */
+    private void require(boolean condition, String message) {
+        if (!condition && violation == null) {
+            int first = Math.max(0, events.size() - MAX_REPORTED_EVENTS);
+            violation = new GuaranteeViolation(
+                    message + "\n  " + String.join("\n  ", events.subList(first, events.size())));
         }
     }
 
-    private boolean chance(double of) {
-        return random.nextDouble() < of;
+    private boolean chance(double probability) {
+        return random.nextDouble() < probability;
     }
 
-    /** Runs for so many steps of 100 ms with faults, and then until all gateways agree. Returns how many takeovers there were. */
+    /**
+     * Runs the given number of 100 ms steps while injecting faults, and then lets the gateways converge without faults.
+     * Returns how many times any gateway became the namespace's owner.
+     */
     int run(int steps) {
         for (int i = 0; i < steps; i++) {
             step(true);
         }
-        quorumFrom = 0;
+        quorumRestoredAt = 0;
         for (Gateway gateway : gateways) {
             gateway.heal();
         }
-        isEnding = true; // nothing changes any more but what is under way
+        // Clients stop sending requests now, so only requests that are already in flight can cause changes.
+        isConverging = true;
         for (int i = 0; i < 100; i++) {
             step(false);
         }
         long last = truth.isEmpty() ? 0 : truth.lastKey();
         for (Gateway gateway : gateways) {
-            require(gateway.revision() == last, gateway + " ends at " + gateway.revision() + ", etcd at " + last);
+            require(
+                    gateway.revision() == last,
+                    gateway + " ended at revision " + gateway.revision() + ", but etcd is at revision " + last);
         }
-        truth.forEach((revision, committed) -> requireOnRecord(revision, committed.by()));
-        if (broken != null) {
-            throw broken;
+        truth.forEach((revision, committed) -> requireAudited(revision, committed.by()));
+        if (violation != null) {
+            throw violation;
         }
         return takeovers;
     }
 
-    private void requireOnRecord(long revision, String by) {
+    private void requireAudited(long revision, String by) {
         for (Gateway gateway : gateways) {
             if (gateway.id.equals(by)) {
-                require(gateway.record.contains(revision), "revision " + revision + " is not on record of " + gateway);
+                require(
+                        gateway.auditLog.contains(revision),
+                        "revision " + revision + " is missing from the audit log of " + gateway);
             }
         }
     }
@@ -210,19 +228,19 @@ final class ClusterSimulation {
     private void step(boolean withFaults) {
         now += STEP;
         if (withFaults) {
-            misfortune();
+            injectFaults();
         }
         if (hasQuorum()) {
             etcd.expire(now, withFaults && chance(0.003));
             if (chance(0.3)) {
-                underWay.forEach(etcd::txn);
-                underWay.clear();
+                delayedRequests.forEach(etcd::txn);
+                delayedRequests.clear();
             }
         }
         for (Gateway gateway : gateways) {
             gateway.step();
         }
-        if (!isEnding) {
+        if (!isConverging) {
             for (Client client : clients) {
                 client.step();
             }
@@ -230,123 +248,134 @@ final class ClusterSimulation {
     }
 
     private boolean hasQuorum() {
-        return now >= quorumFrom;
+        return now >= quorumRestoredAt;
     }
 
-    private void misfortune() {
+    private void injectFaults() {
         if (chance(0.004)) {
-            quorumFrom = now + (1 + random.nextInt(60)) * STEP;
-            note("no quorum for " + (quorumFrom - now) / MILLI + " ms");
+            quorumRestoredAt = now + (1 + random.nextInt(60)) * STEP;
+            logEvent("no quorum for " + (quorumRestoredAt - now) / MILLI + " ms");
         }
         if (chance(0.01)) {
             etcd.compactTo(etcd.revision() - random.nextInt(20));
         }
-        Gateway one = gateways[random.nextInt(GATEWAYS)];
+        Gateway victim = gateways[random.nextInt(GATEWAYS)];
         if (chance(0.01)) {
-            one.kill();
-        } else if (chance(one.isLeaving ? 0.2 : 0.005)) {
-            one.terminate();
+            victim.kill();
+        } else if (chance(victim.isLeaving ? 0.2 : 0.005)) {
+            victim.terminate();
         } else if (chance(0.01)) {
-            one.pausedUntil = now + random.nextInt(80) * STEP;
-            note(one + " is stopped for " + (one.pausedUntil - now) / MILLI + " ms");
+            victim.pausedUntil = now + random.nextInt(80) * STEP;
+            logEvent(victim + " is paused for " + (victim.pausedUntil - now) / MILLI + " ms");
         } else if (chance(0.02)) {
-            one.lateUntil = now + random.nextInt(40) * STEP;
-            note(one + " hears nothing of others for " + (one.lateUntil - now) / MILLI + " ms");
+            victim.watchDelayedUntil = now + random.nextInt(40) * STEP;
+            logEvent(victim + " receives no watch events for " + (victim.watchDelayedUntil - now) / MILLI + " ms");
         } else if (chance(0.01)) {
-            one.cutUntil = now + random.nextInt(80) * STEP;
-            note(one + " is cut off from etcd for " + (one.cutUntil - now) / MILLI + " ms");
+            victim.partitionedUntil = now + random.nextInt(80) * STEP;
+            logEvent(victim + " is partitioned from etcd for " + (victim.partitionedUntil - now) / MILLI + " ms");
         } else if (chance(0.01)) {
-            one.splitUntil = now + random.nextInt(120) * STEP;
-            note(one + " reports that it reaches no peer for " + (one.splitUntil - now) / MILLI + " ms");
+            victim.peersUnreachableUntil = now + random.nextInt(120) * STEP;
+            logEvent(victim + " reports that it reaches no peer for " + (victim.peersUnreachableUntil - now) / MILLI
+                    + " ms");
         }
     }
 
-    /** Lets time pass while a gateway waits: the others go on. */
-    private void pass(long nanos) {
+    /**
+     * Advances the simulation by {@code nanos}. Called while one gateway is blocked, to let the other gateways keep
+     * running.
+     */
+    private void advance(long nanos) {
         for (long left = nanos; left > 0; left -= STEP) {
-            step(!isEnding);
+            step(!isConverging);
         }
     }
 
-    /** Each value that etcd takes. */
-    private void written(KeyValue value) {
-        if (keys.committed(value.getKey()).isEmpty()) {
+    /** Called for each value that is written to etcd. If the value is a commit, checks and records its changes. */
+    private void onWrite(KeyValue value) {
+        if (keys.commitNamespace(value.getKey()).isEmpty()) {
             return;
         }
         try {
             Commit commit = Commit.read(ALPHA, value.getValue());
             String by = branches.getOrDefault(commit.branch(), "nobody");
-            long due = truth.isEmpty() ? 1 : truth.lastKey() + 1;
+            long expected = truth.isEmpty() ? 1 : truth.lastKey() + 1;
             require(
-                    commit.firstRevision() == due,
-                    "B: revision " + commit.firstRevision() + " came where " + due + " was due");
+                    commit.firstRevision() == expected,
+                    "B: revision " + commit.firstRevision() + " was written, but " + expected + " was expected");
             for (LogEntry entry : commit.entries(NodeMap.empty())) {
                 truth.put(entry.revision(), new Committed(entry, by));
                 elections.committed(entry.change());
                 entry.change().ended().ifPresent(end -> end(entry.change(), end));
             }
-            note("etcd has revision " + commit.revision() + " by " + by + " "
+            logEvent("etcd has revision " + commit.revision() + " by " + by + " "
                     + commit.entries().size());
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** T1, and when the session ended. */
+    /**
+     * Records the time at which a session ended. If the session expired, checks that the node timeout has elapsed since
+     * the session's last acknowledged heartbeat (T1).
+     */
     private void end(Change change, SessionEnd end) {
         int node = change instanceof Change.NodeChanged changed
                 ? changed.node().id().value()
-                : ((Change.NodeGone) change).node().value();
+                : ((Change.NodeRemoved) change).node().value();
         Session session = new Session(node, end.incarnation().number());
         endedAt.put(session, now);
         if (end.reason() == SessionEnd.Reason.EXPIRED) {
             Client client = clients[node - 1];
-            long silence = now - client.acknowledged.getOrDefault(session, 0L);
+            long sinceHeartbeat = now - client.acknowledged.getOrDefault(session, 0L);
             require(
-                    silence >= TIMEOUT.toNanos() / 100 * 98,
-                    "T1: " + session + " expired " + silence / MILLI + " ms after an acknowledged heartbeat");
+                    sinceHeartbeat >= TIMEOUT.toNanos() / 100 * 98,
+                    "T1: " + session + " expired " + sinceHeartbeat / MILLI + " ms after an acknowledged heartbeat");
         }
     }
 
-    /** A gateway: its process may end and be started again, its id and its record stay. */
-    private final class Gateway implements EtcdStore.Waiting {
+    /** A simulated gateway. The gateway's id and audit log persist when its process exits and restarts. */
+    private final class Gateway implements EtcdStore.TimeSource {
         private final int index;
         private final String id;
-        private final double rate;
-        private final Set<Long> record = new TreeSet<>();
+        private final double clockRate;
+        private final Set<Long> auditLog = new TreeSet<>();
         private @Nullable Process process;
         private long pausedUntil;
-        private long cutUntil;
-        /** Until when its watch is late. */
-        private long lateUntil;
+        private long partitionedUntil;
+        /** The time until which this gateway's watch delivers no events. */
+        private long watchDelayedUntil;
 
         private long startAt;
         private boolean isBusy;
-        private long splitUntil;
+        private long peersUnreachableUntil;
         private boolean isLeaving;
 
         Gateway(int index) {
             this.index = index;
-            this.rate = 1 + (random.nextDouble() - 0.5) / 50;
+            this.clockRate = 1 + (random.nextDouble() - 0.5) / 50;
             this.id = "gateway-" + index;
         }
 
-        /** What a process of a gateway has, and loses. */
+        /** One process of a gateway, with the in-memory state that is lost when the process exits. */
         private final class Process implements AuditSink, RegistryListener {
             private final Connection connection = new Connection(Gateway.this);
             private final Leases leases = new Leases(Gateway.this::nanos);
             private final EtcdStore store;
             private final SteppedRegistry registry;
-            private final SteppedSweeper sweeper;
-            private final SteppedPatience patience = new SteppedPatience(PATIENCE, Gateway.this::nanos);
-            private long shown;
+            private final ManualSweeper sweeper;
+            private final ManualNoOwnerRetry retryPolicy =
+                    new ManualNoOwnerRetry(NO_OWNER_TIMEOUT, Gateway.this::nanos);
+            private long exposedRevision;
             private List<Long> intended = List.of();
 
-            /** When this process last had a sign of life of each node, and when its leases began; on its clock. */
-            private final Map<NodeId, Long> heardAt = new HashMap<>();
+            /**
+             * For each node, the time of this process's last contact with the node, on this gateway's clock. A contact
+             * is either a heartbeat or a change to the node's record.
+             */
+            private final Map<NodeId, Long> lastContactAt = new HashMap<>();
 
             private long leasesFrom;
-            private List<SilencesReply> digestsUnderWay = List.of();
+            private List<HeartbeatAgesReply> digestsInFlight = List.of();
 
             Process() throws IOException {
                 store = EtcdStore.open(
@@ -354,65 +383,72 @@ final class ClusterSimulation {
                         keys.prefix(),
                         SeenRevision.of(id),
                         RULES,
-                        new Seeded(random.nextLong()),
+                        new SeededRandom(random.nextLong()),
                         Gateway.this,
                         Runnable::run);
                 registry = new SteppedRegistry(store, this, List.of(ALPHA), List.of(leases, this), Gateway.this::nanos);
-                shown = registry.registry().of(ALPHA).state().revision();
-                sweeper = new SteppedSweeper(registry.registry(), leases, SETTINGS, Gateway.this::nanos);
+                exposedRevision = registry.registry().of(ALPHA).state().revision();
+                sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this::nanos);
             }
 
-            CompletableFuture<Boolean> beat(NodeId node, long incarnation) {
-                heardAt.put(node, nanos());
-                return leases.beat(ALPHA, node, incarnation);
+            CompletableFuture<Boolean> heartbeat(NodeId node, long incarnation) {
+                lastContactAt.put(node, nanos());
+                return leases.renew(ALPHA, node, incarnation);
             }
 
-            /** Takes the digest that it asked for last, when it may decide itself, and asks for the next one. */
+            /**
+             * Simulates this gateway polling the owner for the time since each node's last heartbeat, with a delayed
+             * reply. Each call first applies the reply to the previous poll, even if this gateway has since become the
+             * owner. The call then sends the next poll.
+             */
             void exchangeDigests() {
-                digestsUnderWay.forEach(leases.distant()::told);
-                ManualCall<SilencesReply, SilencesReply> call = new ManualCall<>(reply -> reply);
-                decider().filter(owner -> owner != this).ifPresent(owner -> new PassedHeartbeatsService(
+                digestsInFlight.forEach(leases.remoteAges()::update);
+                ManualCall<HeartbeatAgesReply, HeartbeatAgesReply> call = new ManualCall<>(reply -> reply);
+                owner().filter(owner -> owner != this).ifPresent(owner -> new ForwardedHeartbeatService(
                                 owner.registry.registry(), owner.leases, GRACE, Runnable::run)
-                        .silences(SilencesRequest.getDefaultInstance(), call));
-                digestsUnderWay = call.answers;
+                        .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), call));
+                digestsInFlight = call.responses;
                 registry.registry().of(ALPHA).state().nodes().values().forEach(this::requireRenewedByItsNode);
             }
 
             private void requireRenewedByItsNode(Node node) {
-                long unheard = nanos() - Math.max(leasesFrom, heardAt.getOrDefault(node.id(), 0L));
-                leases.silence(ALPHA, node.session())
-                        .ifPresent(silence -> require(
-                                silence.toNanos() >= unheard,
+                long sinceContact = nanos() - Math.max(leasesFrom, lastContactAt.getOrDefault(node.id(), 0L));
+                leases.timeSinceHeartbeat(ALPHA, node.session())
+                        .ifPresent(sinceHeartbeat -> require(
+                                sinceHeartbeat.toNanos() >= sinceContact,
                                 "T2: the lease of node " + node.id() + " was renewed without a heartbeat"));
             }
 
-            /** Returns the gateway that decides by what this one knows, if it can be asked. */
-            Optional<Process> decider() {
-                if (registry.registry().of(ALPHA).isDecidedHere()) {
+            /** Returns the process that this gateway considers the owner, if that process is reachable. */
+            Optional<Process> owner() {
+                if (registry.registry().of(ALPHA).isOwner()) {
                     return Optional.of(this);
                 }
-                String decider = store.decider(ALPHA);
+                String ownerId = store.owner(ALPHA);
                 return Arrays.stream(gateways)
-                        .filter(gateway -> gateway.id.equals(decider) && gateway.isReachable() && !gateway.isBusy)
+                        .filter(gateway -> gateway.id.equals(ownerId) && gateway.isReachable() && !gateway.isBusy)
                         .map(gateway -> gateway.process)
                         .filter(Objects::nonNull)
                         .findFirst();
             }
 
             @Override
-            public void decides(NamespaceName namespace, NamespaceState state, Tenure tenure) {
+            public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
                 takeovers++;
-                leasesFrom = nanos() + tenure.credit().toNanos();
+                leasesFrom = nanos() + ownership.credit().toNanos();
                 branches.put(state.branches().current(), id);
-                note(Gateway.this + " decides at " + state.revision());
+                logEvent(Gateway.this + " is promoted at revision " + state.revision());
             }
 
             @Override
-            public void standsBy(NamespaceName namespace) {
-                note(Gateway.this + " stands by");
+            public void demoted(NamespaceName namespace) {
+                logEvent(Gateway.this + " is demoted");
             }
 
-            /** D2, W1: only what etcd has, without a gap. */
+            /**
+             * Checks D2 and W1: a gateway exposes only log entries that have been committed to etcd, and the revision
+             * that it exposes never decreases.
+             */
             @Override
             public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
                 if (connection.isDead) {
@@ -420,37 +456,39 @@ final class ClusterSimulation {
                 }
                 for (LogEntry entry : entries) {
                     if (entry.change() instanceof Change.NodeChanged changed) {
-                        heardAt.put(changed.node().id(), nanos());
+                        lastContactAt.put(changed.node().id(), nanos());
                     }
                     Committed committed = truth.get(entry.revision());
                     require(
                             committed != null && committed.entry().equals(entry),
-                            "D2: " + Gateway.this + " shows " + entry + " where etcd has " + committed);
+                            "D2: " + Gateway.this + " exposes " + entry + ", but etcd has " + committed);
                 }
-                require(after.revision() >= shown, "W1: " + Gateway.this + " went back to " + after.revision());
-                shown = after.revision();
-                elections.shown(after);
+                require(
+                        after.revision() >= exposedRevision,
+                        "W1: " + Gateway.this + " regressed to revision " + after.revision());
+                exposedRevision = after.revision();
+                elections.exposed(after);
             }
 
             @Override
-            public void intend(List<CommandOutcome> outcomes) {
+            public void recordIntent(List<CommandOutcome> outcomes) {
                 intended = outcomes.stream()
                         .flatMap(outcome -> outcome.entries().stream())
                         .map(LogEntry::revision)
                         .toList();
-                record.addAll(intended);
+                auditLog.addAll(intended);
             }
 
             @Override
             public void retract() {
                 if (!connection.isDead) {
-                    note(Gateway.this + " retracts " + intended);
-                    intended.forEach(record::remove);
+                    logEvent(Gateway.this + " retracts " + intended);
+                    intended.forEach(auditLog::remove);
                 }
             }
 
             @Override
-            public void refused(CommandOutcome outcome) {}
+            public void recordRefusal(CommandOutcome outcome) {}
 
             @Override
             public void probe() {}
@@ -465,41 +503,44 @@ final class ClusterSimulation {
             return process != null && now >= pausedUntil;
         }
 
-        boolean isCut() {
-            return now < cutUntil || !hasQuorum();
+        boolean isPartitioned() {
+            return now < partitionedUntil || !hasQuorum();
         }
 
         void heal() {
             pausedUntil = 0;
-            cutUntil = 0;
-            lateUntil = 0;
+            partitionedUntil = 0;
+            watchDelayedUntil = 0;
             startAt = 0;
         }
 
         void kill() {
             if (process != null) {
-                note(this + " dies");
+                logEvent(this + " crashes");
                 end(process);
             }
         }
 
-        /** Ends it in the way that lets another gateway take over at once; often it has handed over before. */
+        /**
+         * Shuts down gracefully, so that another gateway can take over immediately. This method must usually be called
+         * twice: the first call gives up the gateway's namespaces, and the second stops the process.
+         */
         void terminate() {
             Process running = process;
             if (running != null && !isBusy && now >= pausedUntil) {
                 if (!isLeaving && chance(0.8)) {
-                    note(this + " hands over");
+                    logEvent(this + " releases its slots");
                     isLeaving = true;
                     var unused = running.store.leave();
                     return;
                 }
-                note(this + " ends");
+                logEvent(this + " shuts down");
                 isBusy = true;
                 try {
                     running.store.close();
                     end(running);
                 } catch (Killed e) {
-                    note(this + " is killed as it ends");
+                    logEvent(this + " is killed during shutdown");
                 } finally {
                     isBusy = false;
                 }
@@ -507,7 +548,7 @@ final class ClusterSimulation {
         }
 
         private Reachability reachability() {
-            if (now >= splitUntil || isEnding) {
+            if (now >= peersUnreachableUntil || isConverging) {
                 return Reachability.FULL;
             }
             return new Reachability(
@@ -529,12 +570,12 @@ final class ClusterSimulation {
             try {
                 if (process == null) {
                     process = new Process();
-                    note(this + " begins at " + revision());
+                    logEvent(this + " starts at revision " + revision());
                 }
                 Process running = process;
                 running.connection.deliver();
                 running.store.tick();
-                running.store.tell(new Gateways.Gateway(
+                running.store.publish(new Membership.Gateway(
                         id,
                         id,
                         id,
@@ -550,15 +591,15 @@ final class ClusterSimulation {
                         0,
                         Instant.EPOCH));
                 running.registry.turn();
-                running.patience.turn();
+                running.retryPolicy.runDueRetries();
                 if (running == process && chance(0.1)) {
                     running.exchangeDigests();
                 }
-                if (!isEnding) {
+                if (!isConverging) {
                     running.sweeper.sweep();
                 }
             } catch (Killed | IOException e) {
-                note(this + " cannot go on: " + e.getMessage());
+                logEvent(this + " failed: " + e.getMessage());
             } finally {
                 isBusy = false;
             }
@@ -572,13 +613,13 @@ final class ClusterSimulation {
 
         @Override
         public long nanos() {
-            return (long) (now * rate);
+            return (long) (now * clockRate);
         }
 
         @Override
         public void pause(Duration time) {
             Process waiting = process;
-            pass(time.toNanos());
+            advance(time.toNanos());
             if (waiting != process) {
                 throw new Killed();
             }
@@ -595,12 +636,12 @@ final class ClusterSimulation {
             this.gateway = gateway;
         }
 
-        /** A watch, which reports when the network lets it. */
-        private final class Watcher implements Etcd.Watching {
+        /** A watch that delivers events only when the simulated network allows delivery. */
+        private final class Watcher implements Etcd.WatchHandle {
             private final ByteString prefix;
             private final Listener listener;
             private long next;
-            private boolean isOver;
+            private boolean isClosed;
 
             Watcher(ByteString prefix, long from, Listener listener) {
                 this.prefix = prefix;
@@ -608,44 +649,47 @@ final class ClusterSimulation {
                 this.listener = listener;
             }
 
-            void report(int most) {
+            void report(int maxEvents) {
                 if (next <= etcd.compactedTo()) {
-                    isOver = true;
+                    isClosed = true;
                     listener.compacted(etcd.compactedTo() + 1);
                     return;
                 }
                 List<Event> events = etcd.since(prefix, next);
-                List<Event> some = events.subList(0, Math.min(most, events.size()));
-                if (!some.isEmpty()) {
-                    long last = some.get(some.size() - 1).getKv().getModRevision();
-                    next = some.size() == events.size() && !chance(0.1) ? last + 1 : last; // again, or the rest
-                    listener.changed(some);
+                List<Event> delivered = events.subList(0, Math.min(maxEvents, events.size()));
+                if (!delivered.isEmpty()) {
+                    long last = delivered.get(delivered.size() - 1).getKv().getModRevision();
+                    // If some events of the last delivered revision may still be undelivered, start the next delivery
+                    // at that same revision. Occasionally repeat the revision even if it is complete, to simulate
+                    // duplicate events.
+                    next = delivered.size() == events.size() && !chance(0.1) ? last + 1 : last;
+                    listener.changed(delivered);
                 }
             }
 
             @Override
             public void close() {
-                isOver = true;
+                isClosed = true;
             }
         }
 
         void deliver() {
-            if (!gateway.isCut() && now >= gateway.lateUntil && !chance(0.2)) {
+            if (!gateway.isPartitioned() && now >= gateway.watchDelayedUntil && !chance(0.2)) {
                 for (Watcher watcher : List.copyOf(watchers)) {
-                    if (!watcher.isOver) {
+                    if (!watcher.isClosed) {
                         watcher.report(1 + random.nextInt(20));
                     }
                 }
-                watchers.removeIf(watcher -> watcher.isOver);
+                watchers.removeIf(watcher -> watcher.isClosed);
             }
         }
 
-        private void reach() throws EtcdException {
+        private void requireReachable() throws EtcdException {
             if (isDead) {
                 throw new Killed();
             }
-            if (gateway.isCut()) {
-                pass(random.nextInt(20) * STEP);
+            if (gateway.isPartitioned()) {
+                advance(random.nextInt(20) * STEP);
                 throw lost();
             }
         }
@@ -654,23 +698,23 @@ final class ClusterSimulation {
             if (isDead) {
                 throw new Killed();
             }
-            return new EtcdException("no answer", false, new IOException("in a simulation"));
+            return new EtcdException("no response", false, new IOException("in a simulation"));
         }
 
         @Override
         public RangeResponse range(RangeRequest request) throws EtcdException {
-            reach();
+            requireReachable();
             return etcd.range(request);
         }
 
         @Override
         public TxnResponse txn(TxnRequest request) throws EtcdException {
-            if (gateway.isCut() && chance(0.2)) {
-                underWay.add(request);
+            if (gateway.isPartitioned() && chance(0.2)) {
+                delayedRequests.add(request);
             }
-            reach();
+            requireReachable();
             if (chance(0.02)) {
-                underWay.add(request);
+                delayedRequests.add(request);
                 throw lost();
             }
             if (chance(0.02)) {
@@ -678,7 +722,7 @@ final class ClusterSimulation {
             }
             TxnResponse response = etcd.txn(request);
             if (chance(0.03)) {
-                pass(random.nextInt(20) * STEP);
+                advance(random.nextInt(20) * STEP);
                 throw lost();
             }
             if (isDead) {
@@ -692,29 +736,31 @@ final class ClusterSimulation {
 
         @Override
         public long grant(long seconds) throws EtcdException {
-            reach();
+            requireReachable();
             return etcd.grant(Duration.ofSeconds(seconds).toNanos(), now);
         }
 
         @Override
         public long keepAlive(long lease) throws EtcdException {
-            reach();
+            requireReachable();
             return etcd.keepAlive(lease, now) ? TTL.toSeconds() : 0;
         }
 
         @Override
         public void revoke(long lease) throws EtcdException {
-            reach();
+            requireReachable();
             etcd.revoke(lease);
         }
 
         @Override
-        public Watching watch(ByteString prefix, long from, Listener listener) {
+        public WatchHandle watch(ByteString prefix, long from, Listener listener) {
             Watcher watcher = new Watcher(prefix, from, listener);
             if (prefix.equals(keys.watched())) {
                 watchers.add(watcher);
             } else {
-                watcher.report(Integer.MAX_VALUE); // the history, which is read at once
+                // A watch on any other prefix is a read of the commit history. The caller blocks until the events
+                // arrive, so deliver all of them immediately.
+                watcher.report(Integer.MAX_VALUE);
             }
             return watcher;
         }
@@ -723,163 +769,178 @@ final class ClusterSimulation {
         public void close() {}
     }
 
-    /** A node that registers, sends heartbeats, falls silent for a while, and believes what it is told. */
+    /**
+     * A node that registers, sends heartbeats, sometimes stops sending them, and acts on the replies that it receives.
+     */
     private final class Client {
         private final int node;
         private final Map<Session, Long> acknowledged = new HashMap<>();
         private long incarnation = 1;
         private boolean isRegistered;
-        private long silentUntil;
-        private long withdrawnUntil;
+        private long idleUntil;
+        private long revokedUntil;
         private long seen;
-        /** It stays where it is answered, as real clients do. */
+        /**
+         * The gateway that this client calls. As with a real client, the target does not change for as long as calls
+         * succeed.
+         */
         private Gateway target = gateways[random.nextInt(GATEWAYS)];
 
-        private @Nullable Asked asked;
+        private @Nullable PendingCall pending;
 
         Client(int node) {
             this.node = node;
         }
 
         /**
-         * @param term which it reports for itself; 0: it asks something else
-         * @param termBefore the highest that was accepted then
+         * @param term the term in which the node reports itself as leader, or 0 if the request is not a leader report
+         * @param termBefore the highest accepted term at the time the request was sent
          */
-        private record Asked(CompletableFuture<?> reply, long incarnation, long at, long term, long termBefore) {
-            Asked(CompletableFuture<?> reply, long incarnation, long at) {
+        private record PendingCall(CompletableFuture<?> reply, long incarnation, long at, long term, long termBefore) {
+            PendingCall(CompletableFuture<?> reply, long incarnation, long at) {
                 this(reply, incarnation, at, 0, 0);
             }
         }
 
         void step() {
-            if (asked != null) {
-                look(asked);
+            if (pending != null) {
+                checkReply(pending);
             }
-            if (asked != null && now - asked.at() > 30 * STEP) {
-                asked = null; // its deadline is over
-                goElsewhere();
+            if (pending != null && now - pending.at() > 30 * STEP) {
+                pending = null; // deadline exceeded
+                switchGateway();
             }
             if (chance(0.005)) {
-                withdrawnUntil = now + random.nextInt(20) * STEP;
+                revokedUntil = now + random.nextInt(20) * STEP;
             }
-            if (asked != null || now < silentUntil || now < withdrawnUntil || chance(0.5)) {
+            if (pending != null || now < idleUntil || now < revokedUntil || chance(0.5)) {
                 return;
             }
             if (chance(0.01)) {
-                silentUntil = now + random.nextInt(120) * STEP;
+                idleUntil = now + random.nextInt(120) * STEP;
                 return;
             }
             Gateway.Process process = target.process;
             if (process == null || !target.isReachable()) {
-                goElsewhere();
+                switchGateway();
             } else if (!target.isBusy) {
                 try {
-                    ask(process);
+                    sendRequest(process);
                 } catch (Killed e) {
-                    goElsewhere();
+                    switchGateway();
                 }
             }
         }
 
-        private void goElsewhere() {
+        private void switchGateway() {
             target = gateways[random.nextInt(GATEWAYS)];
             if (chance(0.1)) {
-                silentUntil = now + random.nextInt(50) * STEP;
+                idleUntil = now + random.nextInt(50) * STEP;
             }
         }
 
-        private void ask(Gateway.Process edge) {
+        private void sendRequest(Gateway.Process edge) {
             if (chance(0.1)) {
                 read(edge.registry.registry().of(ALPHA));
             }
-            long present = incarnation;
+            long current = incarnation;
             if (!isRegistered) {
-                acknowledged.merge(new Session(node, present), 0L, Math::max);
-                asked = new Asked(change(edge, Registrations.command(node, present)), present, now);
+                acknowledged.merge(new Session(node, current), 0L, Math::max);
+                pending = new PendingCall(change(edge, Registrations.command(node, current)), current, now);
             } else if (chance(0.1)) {
                 long before = elections.term();
-                long term = Math.max(1, before + random.nextInt(3) - 1); // of two nodes at once, or late
-                asked = new Asked(change(edge, Registrations.report(node, present, term)), present, now, term, before);
+                // Pick a term close to the highest term accepted so far, so that some leader reports are stale or
+                // conflicting.
+                long term = Math.max(1, before + random.nextInt(3) - 1);
+                pending = new PendingCall(
+                        change(edge, Registrations.report(node, current, term)), current, now, term, before);
             } else if (chance(0.05)) {
-                var unused = change(edge, Registrations.command(node, present + 1));
+                var unused = change(edge, Registrations.command(node, current + 1));
                 incarnation++;
                 isRegistered = false;
             } else {
-                asked = new Asked(passed(edge, decider -> decider.beat(NodeId.of(node), present)), present, now);
+                pending = new PendingCall(
+                        forward(edge, owner -> owner.heartbeat(NodeId.of(node), current)), current, now);
             }
-            if (asked != null) {
-                look(asked);
+            if (pending != null) {
+                checkReply(pending);
             }
         }
 
         private <R> CompletableFuture<R> change(Gateway.Process edge, Command<R> command) {
-            return passed(edge, decider -> decider.registry.registry().of(ALPHA).submit(CALLER, command));
+            return forward(edge, owner -> owner.registry.registry().of(ALPHA).submit(CALLER, command));
         }
 
-        /** Asks the gateway that decides by what the edge knows, for as long as it says that another one does. */
-        private <R> CompletableFuture<R> passed(
-                Gateway.Process edge, Function<Gateway.Process, CompletableFuture<R>> question) {
-            HoldingInterceptor holding = new HoldingInterceptor(edge.patience.patience(), (connection, identity) -> {
-                if (now < withdrawnUntil) {
-                    throw Refusal.CREDENTIAL_WITHDRAWN.because("in a simulation");
-                }
-            });
-            return HeldCall.through(holding, () -> {
+        /**
+         * Simulates forwarding. {@code edge} is the gateway that the client called. That gateway sends the request to
+         * the gateway that it considers the owner, and retries while the result is {@code NOT_OWNER}.
+         */
+        private <R> CompletableFuture<R> forward(
+                Gateway.Process edge, Function<Gateway.Process, CompletableFuture<R>> request) {
+            AwaitOwnerInterceptor interceptor =
+                    new AwaitOwnerInterceptor(edge.retryPolicy.retry(), (connection, identity) -> {
+                        if (now < revokedUntil) {
+                            throw Refusal.CREDENTIAL_REVOKED.because("in a simulation");
+                        }
+                    });
+            return HeldCall.through(interceptor, () -> {
                 require(
-                        now >= withdrawnUntil,
-                        "I2: a held call of node " + node + " was released with withdrawn credentials");
-                return edge.decider()
-                        .map(question)
-                        .orElseGet(() -> CompletableFuture.failedFuture(NamespaceRegistry.decidedElsewhere()));
+                        now >= revokedUntil,
+                        "I2: a held call of node " + node + " was retried with revoked credentials");
+                return edge.owner()
+                        .map(request)
+                        .orElseGet(() -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner()));
             });
         }
 
         private void read(NamespaceRegistry alpha) {
-            CompletableFuture<NamespaceState> state = alpha.stateFrom(seen);
+            CompletableFuture<NamespaceState> state = alpha.stateAtLeast(seen);
             if (state.isDone() && !state.isCompletedExceptionally()) {
                 long revision = state.join().revision();
-                require(revision >= seen, "W1: node " + node + " has seen " + seen + " and gets " + revision);
+                require(
+                        revision >= seen,
+                        "W1: node " + node + " read revision " + seen + " and then the older revision " + revision);
                 seen = revision;
             }
         }
 
-        private void look(Asked question) {
-            CompletableFuture<?> reply = question.reply();
+        private void checkReply(PendingCall call) {
+            CompletableFuture<?> reply = call.reply();
             if (!reply.isDone()) {
                 return;
             }
-            asked = null;
+            pending = null;
             if (reply.isCompletedExceptionally()) {
-                goElsewhere();
+                switchGateway();
                 return;
             }
-            Session session = new Session(node, question.incarnation());
-            Object answer = reply.join();
-            if (answer instanceof RegisterNode.Registration registration) {
+            Session session = new Session(node, call.incarnation());
+            Object result = reply.join();
+            if (result instanceof RegisterNode.Registration registration) {
                 Committed committed = truth.get(registration.node().revision());
                 require(
                         committed != null,
-                        "D1: " + session + " was told that it is registered at revision "
+                        "D1: " + session + " received a registration reply for the uncommitted revision "
                                 + registration.node().revision());
                 seen = Math.max(seen, registration.state().revision());
-                isRegistered = question.incarnation() == incarnation;
+                isRegistered = call.incarnation() == incarnation;
                 elections.registered(registration);
                 return;
             }
-            if (answer instanceof ReportLeader.Report report) {
+            if (result instanceof ReportLeader.Report report) {
                 if (report.accepted()) {
-                    elections.accepted(NodeId.of(node), question.term(), question.termBefore());
+                    elections.accepted(NodeId.of(node), call.term(), call.termBefore());
                 }
                 return;
             }
             Long end = endedAt.get(session);
-            if (Boolean.TRUE.equals(answer)) {
+            if (Boolean.TRUE.equals(result)) {
                 require(
-                        end == null || end >= question.at(),
-                        "T2: a heartbeat of " + session + " was acknowledged after its end");
-                acknowledged.put(session, question.at());
+                        end == null || end >= call.at(),
+                        "T2: a heartbeat of " + session + " was acknowledged after the session ended");
+                acknowledged.put(session, call.at());
             } else {
-                require(end != null, "T2: " + session + " was told that it has ended");
+                require(end != null, "T2: " + session + " was reported as ended, but etcd has no such change");
                 incarnation++;
                 isRegistered = false;
             }

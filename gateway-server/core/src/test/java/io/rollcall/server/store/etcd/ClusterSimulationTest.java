@@ -9,14 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link ClusterSimulation} with many seeds: 500 by default, and 5,000 under {@code scripts/test --all}.
- * {@code -Drollcall.seeds=…} sets another number.
- *
- * <p>Planted bugs, each found within 2,000 seeds: leases begin without credit; heartbeats are acknowledged without tenure; a
- * gateway decides before its claim has come back through the watch; a commit does not compare the claim, or not the last
- * commit; a commit in doubt is retracted; an older state is handed out; a session is reported as ended without asking etcd, or
- * by a gateway that does not decide; one that hands over goes on acknowledging; a held call is released without its
- * credentials being checked; a digest of silent nodes counts as a heartbeat of the others.
+ * Runs {@link ClusterSimulation} with many seeds: 500 by default, and 5,000 under {@code scripts/test --all}. Set
+ * {@code -Drollcall.seeds=…} to use another number.
  */
 class ClusterSimulationTest {
     private static final int SEEDS =
@@ -24,27 +18,25 @@ class ClusterSimulationTest {
     private static final int STEPS = 150;
 
     @Test
-    void allPromisesHold_whateverEtcdAndTheNetworkDo() {
-        Logger noisy = (Logger) LoggerFactory.getLogger("io.rollcall");
-        Level before = noisy.getLevel();
-        noisy.setLevel(Level.OFF); // most of what happens here is worth a line elsewhere
+    void allGuarantees_holdUnderEtcdAndNetworkFaults() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall");
+        Level before = logger.getLevel();
+        logger.setLevel(Level.OFF); // the injected faults would flood the log
         try {
             long takeovers = LongStream.rangeClosed(1, SEEDS)
                     .parallel()
                     .map(seed -> run(seed))
                     .sum();
-            assertThat(takeovers)
-                    .as("how often another gateway began to decide")
-                    .isGreaterThan(2L * SEEDS);
+            assertThat(takeovers).as("number of promotions to owner").isGreaterThan(2L * SEEDS);
         } finally {
-            noisy.setLevel(before);
+            logger.setLevel(before);
         }
     }
 
     private static int run(long seed) {
         try {
             return new ClusterSimulation(seed).run(STEPS);
-        } catch (ClusterSimulation.Broken e) {
+        } catch (ClusterSimulation.GuaranteeViolation e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
     }

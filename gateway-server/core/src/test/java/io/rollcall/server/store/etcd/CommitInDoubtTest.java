@@ -23,37 +23,37 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A commit that has reached etcd must not count as failed, whatever happens to its answer (D2). */
+/** Tests D2: a commit that has reached etcd must not be treated as failed, whatever happens to its response. */
 class CommitInDoubtTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final CallIdentity CALLER =
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "", "", "", "");
 
-    /** What becomes of the answer to a transaction. */
+    /** A fault that is applied to the response of a txn. */
     private interface Fault {
-        TxnResponse hit(TxnResponse answer) throws EtcdException;
+        TxnResponse apply(TxnResponse response) throws EtcdException;
     }
 
     private final Queue<Fault> faults = new ArrayDeque<>();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
-    private final SteadyEtcd connection = new SteadyEtcd() {
+    private final ReliableEtcd connection = new ReliableEtcd() {
         @Override
         public TxnResponse txn(TxnRequest request) throws EtcdException {
-            TxnResponse answer = super.txn(request);
-            return faults.isEmpty() ? answer : faults.remove().hit(answer);
+            TxnResponse response = super.txn(request);
+            return faults.isEmpty() ? response : faults.remove().apply(response);
         }
     };
     private SteppedRegistry registry;
 
     @BeforeEach
-    void decide() throws IOException {
+    void becomeOwner() throws IOException {
         EtcdStore store = EtcdStore.open(
                 connection,
                 keys.prefix(),
                 SeenRevision.of("a"),
                 SlotRules.of(Duration.ofMinutes(5), Duration.ZERO),
                 new SecureRandom(),
-                EtcdStore.Waiting.real(() -> connection.now),
+                EtcdStore.TimeSource.real(() -> connection.now),
                 Runnable::run);
         registry = new SteppedRegistry(store, AuditSink.NONE, List.of(ALPHA), List.of(), () -> connection.now);
         long before = connection.etcd.revision();
@@ -63,25 +63,25 @@ class CommitInDoubtTest {
                 .get(connection.listeners.size() - 1)
                 .changed(connection.etcd.since(keys.watched(), before + 1));
         registry.turn();
-        assertThat(registry.registry().of(ALPHA).isDecidedHere()).isTrue();
+        assertThat(registry.registry().of(ALPHA).isOwner()).isTrue();
     }
 
     @Test
-    void anUnexpectedException_leavesItInDoubt() {
-        faults.add(answer -> {
-            throw new IllegalStateException("a defect");
+    void anUnexpectedException_leavesTheCommitInDoubt() {
+        faults.add(response -> {
+            throw new IllegalStateException("injected failure");
         });
         assertIsAppliedOnceSettled();
     }
 
     @Test
-    void anUnreadableAnswerToItsRepetition_leavesItInDoubt() {
-        faults.add(answer -> {
-            throw new EtcdException("no answer", false, new IOException("in a test"));
+    void anUnreadableResponseToARetry_leavesTheCommitInDoubt() {
+        faults.add(response -> {
+            throw new EtcdException("no response", false, new IOException("in a test"));
         });
-        faults.add(answer -> {
-            TxnResponse.Builder garbled = answer.toBuilder();
-            garbled.getResponsesBuilder(answer.getResponsesCount() - 1)
+        faults.add(response -> {
+            TxnResponse.Builder garbled = response.toBuilder();
+            garbled.getResponsesBuilder(response.getResponsesCount() - 1)
                     .getResponseRangeBuilder()
                     .getKvsBuilder(0)
                     .setValue(ByteString.copyFromUtf8("{"));

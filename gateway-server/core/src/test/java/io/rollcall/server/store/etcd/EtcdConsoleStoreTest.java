@@ -10,23 +10,26 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** I2: a block that was made while this gateway could not follow is heard of all the same. */
+/**
+ * Tests that the store's listener is notified when a certificate is blocked, even if this gateway's etcd watch missed
+ * the event (I2).
+ */
 class EtcdConsoleStoreTest {
     private int failures;
 
-    private final SteadyEtcd etcd = new SteadyEtcd() {
+    private final ReliableEtcd etcd = new ReliableEtcd() {
         @Override
         public RangeResponse range(RangeRequest request) throws EtcdException {
             if (failures > 0) {
                 failures--;
-                throw new EtcdException("no answer", false, new IOException("in a test"));
+                throw new EtcdException("no response", false, new IOException("in a test"));
             }
             return super.range(request);
         }
     };
 
     @Test
-    void whatWasMissed_isReported_alsoIfEtcdDoesNotAnswerAtOnce() throws IOException {
+    void missedChanges_areReported_evenIfTheFirstReloadFails() throws IOException {
         EtcdConsoleStore store = new EtcdConsoleStore(etcd, "/rollcall/");
         store.put(Kind.CERTIFICATE_BLOCK, "kept", "1");
         store.put(Kind.CERTIFICATE_BLOCK, "undone", "2");
@@ -39,6 +42,6 @@ class EtcdConsoleStoreTest {
         etcd.listeners.get(0).compacted(etcd.etcd.revision());
 
         assertThat(reported).hasSize(2).containsEntry("undone", null).containsEntry("new", "3");
-        assertThat(etcd.listeners).as("it goes on watching").hasSize(2);
+        assertThat(etcd.listeners).as("the store starts a new watch").hasSize(2);
     }
 }

@@ -28,15 +28,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two gateways' stores on a real etcd: what one commits, what the other is told, and who may commit at all. */
+/** Tests the stores of two gateways on a real etcd: commits, their replication to the standby, and fencing. */
 class EtcdSharingTest {
-    /** More attempts than a commit makes before it is in doubt. */
-    private static final int MANY = 60;
+    /**
+     * The number of consecutive commit attempts to drop so that the commit times out with an unknown outcome ("in
+     * doubt").
+     */
+    private static final int LOSSES_UNTIL_IN_DOUBT = 60;
 
     @TempDir
     private static Path files;
 
-    /** Not the shared etcd, because one test compacts it. */
+    /** A dedicated etcd server. This class cannot use the shared server, because one test compacts etcd's history. */
     private static EtcdProcess process;
 
     @TempDir
@@ -74,8 +77,8 @@ class EtcdSharingTest {
         return open(new LossyEtcd(EtcdStoreTest.client(process)));
     }
 
-    private OpenStore store(Etcd etcd, String gateway) throws IOException {
-        return open(new OpenStore(etcd, prefix, Files.createDirectories(dir.resolve(gateway))));
+    private EtcdStoreFixture store(Etcd etcd, String gateway) throws IOException {
+        return open(new EtcdStoreFixture(etcd, prefix, Files.createDirectories(dir.resolve(gateway))));
     }
 
     private StoredNamespace stored() throws IOException {
@@ -83,19 +86,22 @@ class EtcdSharingTest {
                 Snapshot.read(etcd(), new EtcdKeys(prefix)).namespaces().get(alpha.name()));
     }
 
-    /** The script's state is there, read by a gateway that has not begun a branch yet. */
-    private void requireState(StoredNamespace found) {
-        assertThat(found.state().startedAs(alpha.state().branch())).isEqualTo(alpha.state());
+    /**
+     * Asserts that the stored state equals the expected state in {@code alpha}. A freshly loaded state has no current
+     * history branch (comparable to a PostgreSQL timeline), so this method sets the expected branch before comparing.
+     */
+    private void assertStateMatches(StoredNamespace actual) {
+        assertThat(actual.state().startedAs(alpha.state().branch())).isEqualTo(alpha.state());
     }
 
-    private void startOn(OpenStore store) {
+    private void startOn(EtcdStoreFixture store) {
         alpha.startAs(store.branch());
     }
 
     @Test
-    void d1_whateverGetsLost_aCommitTakesEffectOnce() throws Exception {
+    void d1_aCommit_takesEffectOnce_despiteLostRequestsAndReplies() throws Exception {
         LossyEtcd etcd = etcd();
-        OpenStore first = store(etcd, "a").awaitTenure();
+        EtcdStoreFixture first = store(etcd, "a").awaitOwnership();
         startOn(first);
         Random random = new Random(5);
         List<LogEntry> committed = new ArrayList<>();
@@ -107,7 +113,7 @@ class EtcdSharingTest {
             first.store.commit(List.of(changes));
             committed.addAll(changes.entries());
         }
-        requireState(stored());
+        assertStateMatches(stored());
         assertThat(stored().history()).isEqualTo(committed);
     }
 
@@ -115,87 +121,97 @@ class EtcdSharingTest {
     @EnumSource(Loss.class)
     void d1_aCommitInDoubt_isSettled_andTookEffectOnce(Loss loss) throws Exception {
         LossyEtcd etcd = etcd();
-        OpenStore first = store(etcd, "a").awaitTenure();
+        EtcdStoreFixture first = store(etcd, "a").awaitOwnership();
         startOn(first);
-        for (int lost = 0; lost < MANY; lost++) {
+        for (int lost = 0; lost < LOSSES_UNTIL_IN_DOUBT; lost++) {
             etcd.lose(loss);
         }
         NamespaceChanges changes = alpha.register(1, 11).take();
         assertThatThrownBy(() -> first.store.commit(List.of(changes)))
                 .isInstanceOf(CommitInDoubtException.class)
-                .hasMessageContaining("see whether most of its members run");
-        assertThat(first.store.settle()).isTrue();
+                .hasMessageContaining("check that a majority of the etcd members are running");
+        assertThat(first.store.resolveCommit()).isTrue();
         first.store.commit(List.of(alpha.register(2, 21).take()));
-        requireState(stored());
+        assertStateMatches(stored());
         assertThat(stored().history()).hasSize(2);
     }
 
     @Test
-    void b1_aSecondClaim_fencesTheFirst_thatDoesNotKnow() throws Exception {
+    void b1_aNewClaim_fencesAnUnawareFormerOwner() throws Exception {
         LossyEtcd etcd = etcd();
-        OpenStore first = store(etcd, "a").awaitTenure();
+        EtcdStoreFixture first = store(etcd, "a").awaitOwnership();
         startOn(first);
         first.store.commit(List.of(alpha.register(1, 11).take()));
         ScriptedNamespace late = new ScriptedNamespace("alpha");
         late.startAs(first.branch());
         late.register(1, 11).take();
-        etcd.deafen();
-        first.crash(); // it keeps its claim no more, does not hear of that, and goes on committing
+        etcd.dropWatchEvents();
+        // Stop the first gateway's lease keepalives. That gateway receives no watch events, so it will not notice that
+        // it no longer owns the namespace.
+        first.crash();
         etcd.revoke(etcd.range(Requests.all(new EtcdKeys(prefix).slots()).build())
                 .getKvs(0)
                 .getLease());
-        OpenStore second = store(etcd(), "b").awaitTenure();
+        EtcdStoreFixture second = store(etcd(), "b").awaitOwnership();
         assertThatThrownBy(() -> first.store.commit(List.of(late.remove(1).take())))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("the commit had no effect: another gateway decides now");
+                .hasMessageContaining("the commit had no effect: another gateway owns the namespace now");
         startOn(second);
         second.store.commit(List.of(alpha.register(2, 21).take()));
-        requireState(stored());
+        assertStateMatches(stored());
     }
 
-    /** The audit log's disk may hang while others decide and commit. */
+    /**
+     * Verifies that a batch is refused if the gateway lost and regained ownership of the namespace after building the
+     * batch. This can happen if writing the audit log hangs while another gateway takes over and commits.
+     */
     @Test
-    void d1_whatWasDecidedUnderAnEarlierClaim_isRefused() throws Exception {
-        OpenStore first = store(etcd(), "a").awaitTenure();
+    void d1_aBatchFromAnEarlierClaim_isRefused() throws Exception {
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();
         alpha.startAs(first.branch() + 1);
         assertThatThrownBy(
                         () -> first.store.commit(List.of(alpha.register(1, 11).take())))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("another gateway decides now");
+                .hasMessageContaining("another gateway owns the namespace now");
     }
 
-    /** A registry that was deleted may have had the same revisions. */
+    /**
+     * Verifies that the change history excludes commits made by an earlier, deleted registry, even though that registry
+     * used the same key prefix and the same revision numbers.
+     */
     @Test
-    void w1_theHistory_isOfThisRegistryAlone() throws Exception {
-        OpenStore first = store(etcd(), "a").awaitTenure();
+    void w1_theHistory_excludesADeletedRegistry() throws Exception {
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();
         ScriptedNamespace deleted = new ScriptedNamespace("alpha");
         deleted.startAs(first.branch());
         first.store.commit(List.of(deleted.register(7, 1).register(8, 1).take()));
         first.close();
         process.ctl("del", "--prefix", prefix);
-        OpenStore second = store(etcd(), "b").awaitTenure();
+        EtcdStoreFixture second = store(etcd(), "b").awaitOwnership();
         startOn(second);
         assertThat(commitAtRandom(second, 2)).isEqualTo(stored().history());
     }
 
     @Test
-    void w1_aFollower_isToldOfEachCommitOnce_inOrder() throws Exception {
-        OpenStore first = store(etcd(), "a").awaitTenure();
+    void w1_aFollower_receivesEachCommitOnce_inOrder() throws Exception {
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();
         startOn(first);
-        OpenStore second = store(etcd(), "b");
+        EtcdStoreFixture second = store(etcd(), "b");
         List<LogEntry> committed = commitAtRandom(first, 40);
-        await().until(() -> second.told.size() >= committed.size());
-        assertThat(second.told).extracting(OpenStore.Told::entry).isEqualTo(committed);
-        assertThat(second.told).allMatch(told -> told.branch() == first.branch());
+        await().until(() -> second.received.size() >= committed.size());
+        assertThat(second.received)
+                .extracting(EtcdStoreFixture.ReceivedEntry::entry)
+                .isEqualTo(committed);
+        assertThat(second.received).allMatch(received -> received.branch() == first.branch());
         assertThat(second.reloads).isEmpty();
     }
 
     @Test
-    void w1_aFollower_thatMissedACompaction_readsEverythingAgain_andGoesOn() throws Exception {
-        OpenStore first = store(etcd(), "a").awaitTenure();
+    void w1_aFollowerBehindACompaction_reloads_andResumes() throws Exception {
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();
         startOn(first);
         LossyEtcd etcd = etcd();
-        OpenStore second = store(
+        EtcdStoreFixture second = store(
                 etcd.beforeWatch(() -> {
                     commitAtRandom(first, 10);
                     etcd.compact(etcd.range(RangeRequest.newBuilder()
@@ -206,13 +222,17 @@ class EtcdSharingTest {
                 }),
                 "b");
         await().until(() -> !second.reloads.isEmpty());
-        assertThat(second.reloads).singleElement().satisfies(namespaces -> requireState(namespaces.get(alpha.name())));
+        assertThat(second.reloads)
+                .singleElement()
+                .satisfies(namespaces -> assertStateMatches(namespaces.get(alpha.name())));
         List<LogEntry> committed = commitAtRandom(first, 10);
-        await().until(() -> second.told.size() >= committed.size());
-        assertThat(second.told).extracting(OpenStore.Told::entry).isEqualTo(committed);
+        await().until(() -> second.received.size() >= committed.size());
+        assertThat(second.received)
+                .extracting(EtcdStoreFixture.ReceivedEntry::entry)
+                .isEqualTo(committed);
     }
 
-    private List<LogEntry> commitAtRandom(OpenStore store, int times) throws IOException {
+    private List<LogEntry> commitAtRandom(EtcdStoreFixture store, int times) throws IOException {
         Random random = new Random(times);
         List<LogEntry> committed = new ArrayList<>();
         for (int commit = 0; commit < times; commit++) {

@@ -12,29 +12,28 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of every store, with a real etcd of one member. Each test has a prefix of its own. */
+/** Runs the store contract tests against a real single-member etcd. Each test uses its own key prefix. */
 class EtcdStoreTest extends RegistryStoreContract {
     @TempDir
     private Path dir;
 
-    /** Of this test alone. */
     private final String prefix = "/" + UUID.randomUUID() + "/";
 
-    /** Skips the whole class if etcd is missing. */
+    /** Starts the shared etcd, or skips the whole class if etcd is not installed. */
     @BeforeAll
     static void startEtcd() {
         SharedEtcd.get();
     }
 
-    static EtcdClient client(EtcdProcess of) {
+    static EtcdClient client(EtcdProcess process) {
         return new EtcdClient(new EtcdAddress(
-                of.addresses(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+                process.addresses(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     @Override
     protected RegistryStore open() throws IOException {
         EtcdClient client = client(SharedEtcd.get());
-        OpenStore open = new OpenStore(client, prefix, dir).awaitTenure();
+        EtcdStoreFixture open = new EtcdStoreFixture(client, prefix, dir).awaitOwnership();
         return new ForwardingStore(open.store) {
             @Override
             public void close() {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The versions that etcd's own notes name. */
+/**
+ * Tests the detection of etcd versions with a bug that can revoke a lease even though the lease was renewed. The
+ * expected results come from etcd's release notes.
+ */
 class EtcdVersionTest {
     @ParameterizedTest
     @CsvSource({
@@ -20,7 +23,7 @@ class EtcdVersionTest {
         "4.0.0, false",
         "unknown, false"
     })
-    void whichEndKeptLeases(String version, boolean doesSo) {
-        assertThat(EtcdVersion.endsKeptLeases(version)).isEqualTo(doesSo);
+    void versionsWithTheLeaseBug_areDetected(String version, boolean isAffected) {
+        assertThat(EtcdVersion.revokesRenewedLeases(version)).isEqualTo(isAffected);
     }
 }

@@ -33,17 +33,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a watch makes of a member that lags, or is cut off from the others. That member is an imitation: a real one is well. */
+/**
+ * Tests how a watch handles an etcd member that lags or is partitioned. The member is a fake gRPC server, so that the
+ * tests can control its revision.
+ */
 class EtcdWatchTest {
     private static final Metadata.Key<String> LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final AtomicInteger watches = new AtomicInteger();
     private final List<Long> startRevisions = new CopyOnWriteArrayList<>();
     private final List<String> headers = new CopyOnWriteArrayList<>();
-    private final List<String> told = new CopyOnWriteArrayList<>();
-    private final CountDownLatch slow = new CountDownLatch(1);
-    private volatile long ofMember = 990;
-    private volatile long agreed = 1_000;
+    private final List<String> callbacks = new CopyOnWriteArrayList<>();
+    private final CountDownLatch listenerGate = new CountDownLatch(1);
+    private volatile long memberRevision = 990;
+    private volatile long clusterRevision = 1_000;
     private Server server;
     private EtcdClient client;
 
@@ -51,7 +54,7 @@ class EtcdWatchTest {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private final class Watches extends WatchGrpc.WatchImplBase {
+    private final class FakeWatchService extends WatchGrpc.WatchImplBase {
         @Override
         public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
             watches.incrementAndGet();
@@ -63,11 +66,11 @@ class EtcdWatchTest {
                         startRevisions.add(from);
                         out.onNext(WatchResponse.newBuilder()
                                 .setCreated(true)
-                                .setHeader(at(ofMember))
+                                .setHeader(at(memberRevision))
                                 .build());
-                        if (from <= ofMember) {
+                        if (from <= memberRevision) {
                             out.onNext(WatchResponse.newBuilder()
-                                    .setHeader(at(ofMember))
+                                    .setHeader(at(memberRevision))
                                     .addEvents(Event.newBuilder()
                                             .setKv(KeyValue.newBuilder().setModRevision(from)))
                                     .build());
@@ -76,7 +79,7 @@ class EtcdWatchTest {
                 }
 
                 @Override
-                public void onError(Throwable gone) {}
+                public void onError(Throwable error) {}
 
                 @Override
                 public void onCompleted() {
@@ -86,15 +89,15 @@ class EtcdWatchTest {
         }
     }
 
-    private final class Keys extends KVGrpc.KVImplBase {
+    private final class FakeKvService extends KVGrpc.KVImplBase {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-            out.onNext(RangeResponse.newBuilder().setHeader(at(agreed)).build());
+            out.onNext(RangeResponse.newBuilder().setHeader(at(clusterRevision)).build());
             out.onCompleted();
         }
     }
 
-    private final class Headers implements ServerInterceptor {
+    private final class HeaderRecorder implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
@@ -105,12 +108,12 @@ class EtcdWatchTest {
         }
     }
 
-    private final class Told implements Etcd.Listener {
+    private final class RecordingListener implements Etcd.Listener {
         @Override
         public void changed(List<Event> events) {
-            told.add("changed " + events.get(0).getKv().getModRevision());
+            callbacks.add("changed " + events.get(0).getKv().getModRevision());
             try {
-                slow.await();
+                listenerGate.await();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -118,21 +121,21 @@ class EtcdWatchTest {
 
         @Override
         public void compacted(long revision) {
-            told.add("compacted");
+            callbacks.add("compacted");
         }
 
         @Override
-        public void wentBack(long revision) {
-            told.add("went back to " + revision);
+        public void rolledBack(long revision) {
+            callbacks.add("rolled back to " + revision);
         }
     }
 
     @BeforeEach
     void start() throws IOException {
         server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new Watches())
-                .addService(new Keys())
-                .intercept(new Headers())
+                .addService(new FakeWatchService())
+                .addService(new FakeKvService())
+                .intercept(new HeaderRecorder())
                 .build()
                 .start();
         client = new EtcdClient(new EtcdAddress(
@@ -145,45 +148,50 @@ class EtcdWatchTest {
 
     @AfterEach
     void stop() {
-        slow.countDown();
+        listenerGate.countDown();
         client.close();
         server.shutdownNow();
     }
 
     private void watch(long from) {
-        var unused = client.watch(ByteString.copyFromUtf8("/rollcall/"), from, new Told());
+        var unused = client.watch(ByteString.copyFromUtf8("/rollcall/"), from, new RecordingListener());
     }
 
     @Test
-    void aMemberThatLags_isLeft_andIsNoEtcdThatWasPutBack() {
-        slow.countDown();
+    void aLaggingMember_causesAFailover_notARollback() {
+        listenerGate.countDown();
         watch(1_001);
         await().until(() -> watches.get() > 2);
-        assertThat(told).isEmpty();
-        ofMember = 1_001;
-        await().until(() -> told.contains("changed 1001"));
+        assertThat(callbacks).isEmpty();
+        memberRevision = 1_001;
+        await().until(() -> callbacks.contains("changed 1001"));
         assertThat(headers)
-                .as("a member that is cut off from the others ends the watch")
+                .as("every watch sets the hasleader header, so that a partitioned member cancels it")
                 .containsOnly("true");
     }
 
     @Test
-    void d3_anEtcdThatWasPutBack_isReported() {
-        agreed = 990;
+    void d3_aRolledBackEtcd_isReported() {
+        clusterRevision = 990;
         watch(1_001);
-        await().untilAsserted(() -> assertThat(told).containsExactly("went back to 990"));
+        await().untilAsserted(() -> assertThat(callbacks).containsExactly("rolled back to 990"));
     }
 
-    /** Otherwise two threads would report the same. */
+    /**
+     * Verifies that the watch does not reconnect while its listener is blocked. Reconnecting would deliver the same
+     * events on a second thread.
+     */
     @Test
-    void aListenerThatWaits_isNoSilentMember() {
+    void aBlockedListener_doesNotCauseAFailover() {
         watch(500);
-        await().until(() -> !told.isEmpty());
+        await().until(() -> !callbacks.isEmpty());
         int attempts = Collections.frequency(startRevisions, 500L);
-        // This watch starts later and receives no events, so its reconnects show that the timeout has passed for both.
+        // Use a second watch as a timer. The second watch receives no events, so it reconnects when its progress
+        // timeout expires. The
+        // first watch started earlier, so the first watch's timeout has also expired by then.
         watch(991);
         await().until(() -> Collections.frequency(startRevisions, 991L) > 1);
         assertThat(Collections.frequency(startRevisions, 500L)).isEqualTo(attempts);
-        assertThat(told).containsExactly("changed 500");
+        assertThat(callbacks).containsExactly("changed 500");
     }
 }

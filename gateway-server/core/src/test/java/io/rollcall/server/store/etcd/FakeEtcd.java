@@ -21,22 +21,25 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What etcd's members agree on: keys, their history and leases, on a clock that the test moves. One thread. */
+/**
+ * An in-memory model of etcd's replicated state: keys, their history and leases. The test supplies the time. Not
+ * thread-safe.
+ */
 final class FakeEtcd {
     private final NavigableMap<ByteString, KeyValue> keys =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final List<Event> history = new ArrayList<>();
     private final Map<Long, Lease> leases = new HashMap<>();
-    private final Consumer<KeyValue> written;
+    private final Consumer<KeyValue> onPut;
     private long revision = 1;
     private long compactedTo;
     private long nextLease = 100;
 
-    private record Lease(long ttl, long end) {}
+    private record Lease(long ttl, long expiresAt) {}
 
-    /** @param written is told of each value at once */
-    FakeEtcd(Consumer<KeyValue> written) {
-        this.written = written;
+    /** @param onPut called synchronously for each value that is put */
+    FakeEtcd(Consumer<KeyValue> onPut) {
+        this.onPut = onPut;
     }
 
     long revision() {
@@ -51,7 +54,7 @@ final class FakeEtcd {
         compactedTo = Math.max(compactedTo, to);
     }
 
-    /** Returns the changes of keys with a prefix, from a revision on. */
+    /** Returns the events, from the given revision onward, for all keys that have the given prefix. */
     List<Event> since(ByteString prefix, long from) {
         int first = history.size();
         while (first > 0 && history.get(first - 1).getKv().getModRevision() >= from) {
@@ -91,25 +94,25 @@ final class FakeEtcd {
         }
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(holds);
         for (RequestOp operation : operations) {
-            ResponseOp.Builder answer = ResponseOp.newBuilder();
+            ResponseOp.Builder result = ResponseOp.newBuilder();
             if (operation.hasRequestRange()) {
-                answer.setResponseRange(range(operation.getRequestRange()));
+                result.setResponseRange(range(operation.getRequestRange()));
             } else if (operation.hasRequestPut()) {
                 put(operation.getRequestPut());
             } else {
                 delete(operation.getRequestDeleteRange().getKey());
             }
-            response.addResponses(answer);
+            response.addResponses(result);
         }
         return response.setHeader(header()).build();
     }
 
     private boolean holds(Compare compare) {
         KeyValue value = keys.get(compare.getKey());
-        long at = value == null ? 0 : value.getModRevision();
+        long modRevision = value == null ? 0 : value.getModRevision();
         return compare.getResult() == Compare.CompareResult.EQUAL
-                ? at == compare.getModRevision()
-                : at > compare.getModRevision();
+                ? modRevision == compare.getModRevision()
+                : modRevision > compare.getModRevision();
     }
 
     private void put(PutRequest put) {
@@ -121,7 +124,7 @@ final class FakeEtcd {
                 .build();
         keys.put(put.getKey(), value);
         history.add(Event.newBuilder().setKv(value).build());
-        written.accept(value);
+        onPut.accept(value);
     }
 
     private void delete(ByteString key) {
@@ -144,26 +147,26 @@ final class FakeEtcd {
 
     void revoke(long id) {
         if (leases.remove(id) != null) {
-            List<ByteString> gone = keys.values().stream()
+            List<ByteString> attached = keys.values().stream()
                     .filter(value -> value.getLease() == id)
                     .map(KeyValue::getKey)
                     .toList();
-            if (!gone.isEmpty()) {
+            if (!attached.isEmpty()) {
                 revision++;
-                gone.forEach(this::delete);
+                attached.forEach(this::delete);
             }
         }
     }
 
-    /** Ends the leases whose time is over, and sometimes one before. */
-    void expire(long now, boolean alsoOneThatIsKept) {
-        List<Long> over = new ArrayList<>();
+    /** Revokes the expired leases. Optionally also revokes a lease that has not expired, to simulate an etcd bug. */
+    void expire(long now, boolean expireOneEarly) {
+        List<Long> expired = new ArrayList<>();
         for (Iterator<Map.Entry<Long, Lease>> all = leases.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Long, Lease> lease = all.next();
-            if (lease.getValue().end() <= now || (alsoOneThatIsKept && over.isEmpty())) {
-                over.add(lease.getKey());
+            if (lease.getValue().expiresAt() <= now || (expireOneEarly && expired.isEmpty())) {
+                expired.add(lease.getKey());
             }
         }
-        over.forEach(this::revoke);
+        expired.forEach(this::revoke);
     }
 }

@@ -11,19 +11,19 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** A real etcd, some of whose transactions get lost, on the way there or on the way back. Used by one thread, as it is set. */
+/** Wraps a real etcd client and drops selected txn requests or replies. Must be configured from one thread. */
 final class LossyEtcd implements Etcd {
     private final Etcd etcd;
     private final Deque<Loss> losses = new ArrayDeque<>();
     private BeforeWatch beforeWatch = () -> {};
-    private volatile boolean isDeaf;
+    private volatile boolean dropsWatchEvents;
 
     enum Loss {
         REQUEST,
         REPLY
     }
 
-    /** What happens between a follower's snapshot and its watch. */
+    /** A hook that runs after a store has read its snapshot and before it starts its watch. */
     interface BeforeWatch {
         void run() throws IOException;
     }
@@ -32,18 +32,21 @@ final class LossyEtcd implements Etcd {
         this.etcd = etcd;
     }
 
-    /** Loses the next commit this way; called several times: those after it, too. */
+    /**
+     * Drops the request or the reply of the next commit attempt. Each call queues one loss, so n calls affect the next
+     * n attempts.
+     */
     synchronized void lose(Loss loss) {
         losses.add(loss);
     }
 
-    /** Loses all that watches report from now on. */
-    void deafen() {
-        isDeaf = true;
+    /** Drops all watch events from now on. */
+    void dropWatchEvents() {
+        dropsWatchEvents = true;
     }
 
-    LossyEtcd beforeWatch(BeforeWatch what) {
-        beforeWatch = what;
+    LossyEtcd beforeWatch(BeforeWatch hook) {
+        beforeWatch = hook;
         return this;
     }
 
@@ -60,13 +63,16 @@ final class LossyEtcd implements Etcd {
         return response;
     }
 
-    /** @return null: it arrives; claims always do */
+    /**
+     * Returns which part of this transaction to drop (the request or the reply), or null to drop nothing. Transactions
+     * with a single comparison, such as those that acquire ownership of namespaces, are never affected.
+     */
     private synchronized Loss next(TxnRequest request) {
         return request.getCompareCount() > 1 ? losses.poll() : null;
     }
 
     @Override
-    public Watching watch(ByteString prefix, long from, Listener listener) {
+    public WatchHandle watch(ByteString prefix, long from, Listener listener) {
         BeforeWatch first = beforeWatch;
         beforeWatch = () -> {};
         try {
@@ -77,7 +83,7 @@ final class LossyEtcd implements Etcd {
         return etcd.watch(prefix, from, new Listener() {
             @Override
             public void changed(List<Event> events) {
-                if (!isDeaf) {
+                if (!dropsWatchEvents) {
                     listener.changed(events);
                 }
             }
@@ -88,8 +94,8 @@ final class LossyEtcd implements Etcd {
             }
 
             @Override
-            public void wentBack(long revision) {
-                listener.wentBack(revision);
+            public void rolledBack(long revision) {
+                listener.rolledBack(revision);
             }
         });
     }

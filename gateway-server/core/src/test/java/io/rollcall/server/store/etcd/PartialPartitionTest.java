@@ -3,7 +3,7 @@ package io.rollcall.server.store.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.server.store.etcd.Gateways.Gateway;
+import io.rollcall.server.store.etcd.Membership.Gateway;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -16,28 +16,35 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Which gateways step down. Gateways are letters, the oldest first. The report {@code a>b} says that a does not reach b, and {@code
- * a!b} that a has b's certificate on its revocation list.
+ * Tests which gateways step down in a partial partition. Gateways are named by letters and listed oldest first. The
+ * test cases use this notation:
+ *
+ * <ul>
+ * <li>{@code a>b}: gateway {@code a} cannot reach gateway {@code b}.
+ * <li>{@code a!b}: gateway {@code a} has the certificate of {@code b} on its revocation list.
+ * <li>{@code ends:a}: gateway {@code a} is shutting down.
+ * <li>{@code down:a}: gateway {@code a} has already stepped down.
+ * </ul>
  */
 class PartialPartitionTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(textBlock = """
-            all is well,                           abc,  '',              ''
-            the youngest of two,                   ab,   a>b b>a,         b
-            the youngest whatever its id,          ba,   a>b b>a,         a
-            one is cut off,                        abc,  a>b a>c b>a c>a, a
-            a closed port,                         abc,  b>a c>a,         a
-            no connections outward,                abc,  a>b a>c,         a
-            one link,                              abc,  b>a,             b
-            all links,                             abc,  a>b b>c c>a,     bc
-            two halves,                            abcd, a>c a>d b>c b>d, cd
-            the withdrawn one though it is older,  ab,   b!a a>b,         a
-            two withdrawn ones of three,           abc,  c!a c!b,         ab
-            one remains though all are withdrawn,  ab,   a!b b!a,         b
-            the other one has ended,               b,    b>a,             ''
-            the other one is about to end,         ab,   b>a ends:a,      ''
-            the one that already has,              ab,   a>b down:a,      a
-            its own address,                       a,    a>a,             ''
+            no partition,                          abc,  '',              ''
+            the younger of two steps down,         ab,   a>b b>a,         b
+            age counts rather than the id,         ba,   a>b b>a,         a
+            one gateway is isolated,               abc,  a>b a>c b>a c>a, a
+            inbound connections are blocked,       abc,  b>a c>a,         a
+            outbound connections are blocked,      abc,  a>b a>c,         a
+            one link is broken,                    abc,  b>a,             b
+            all links are broken,                  abc,  a>b b>c c>a,     bc
+            split into two halves,                 abcd, a>c a>d b>c b>d, cd
+            revocation outweighs age,              ab,   b!a a>b,         a
+            two of three are revoked,              abc,  c!a c!b,         ab
+            one remains though all are revoked,    ab,   a!b b!a,         b
+            the unreachable peer has exited,       b,    b>a,             ''
+            the unreachable peer is shutting down, ab,   b>a ends:a,      ''
+            a stepped-down gateway stays down,     ab,   a>b down:a,      a
+            a gateway cannot reach itself,         a,    a>a,             ''
             """)
     void gatewaysStepDown_untilTheOthersReachEachOther(String name, String ids, String reports, String expected) {
         List<Gateway> running = gateways(ids, reports);
@@ -50,7 +57,7 @@ class PartialPartitionTest {
     }
 
     @Test
-    void aGatewayStepsDown_afterFiveSecondsInARow_andReturnsAtOnce() {
+    void aGateway_stepsDownAfterFiveConsecutiveSeconds_andReturnsImmediately() {
         PartialPartition partition = new PartialPartition("b");
         List<Gateway> split = gateways("ab", "a>b");
         List<Gateway> healed = gateways("ab", "");
@@ -88,9 +95,9 @@ class PartialPartitionTest {
                 .toList();
     }
 
-    private static Set<String> addresses(String reports, String beginning) {
+    private static Set<String> addresses(String reports, String prefix) {
         return Arrays.stream(reports.split(" "))
-                .filter(report -> report.startsWith(beginning))
+                .filter(report -> report.startsWith(prefix))
                 .map(report -> report.substring(2) + ":1")
                 .collect(Collectors.toSet());
     }

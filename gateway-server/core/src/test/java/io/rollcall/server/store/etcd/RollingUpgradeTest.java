@@ -17,32 +17,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the {@link StoredFormat} rises. {@code AnyGatewayMayBeLostIT} upgrades real gateways. */
+/**
+ * Tests the conditions under which gateways switch to a newer {@link StoredFormat}. {@code GatewayLossIT} tests a
+ * rolling upgrade of real gateways.
+ */
 class RollingUpgradeTest {
-    private static final Duration STEADY = Duration.ofSeconds(30);
+    private static final Duration STABLE_FOR = Duration.ofSeconds(30);
 
-    private final SteadyEtcd etcd = new SteadyEtcd();
+    private final ReliableEtcd etcd = new ReliableEtcd();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
-    private final StoredFormat format = new StoredFormat(etcd, keys, STEADY, () -> etcd.now);
+    private final StoredFormat format = new StoredFormat(etcd, keys, STABLE_FOR, () -> etcd.now);
 
-    private int writtenOnceAllRead(int readByAll, Duration time) throws IOException {
+    private int formatAfterAllSupport(int readByAll, Duration time) throws IOException {
         format.raise(readByAll);
-        etcd.pass(time);
+        etcd.advance(time);
         format.raise(readByAll);
-        etcd.range(Requests.get(keys.format())).getKvsList().forEach(format::take);
+        etcd.range(Requests.get(keys.format())).getKvsList().forEach(format::apply);
         return format.written();
     }
 
     @Test
-    void itRises_onceAllHaveReadItForAWhile_andNeverFalls() throws IOException {
-        assertThat(writtenOnceAllRead(2, STEADY.minusSeconds(1))).isOne();
-        assertThat(writtenOnceAllRead(1, STEADY))
-                .as("an earlier version is back on record")
+    void theFormat_risesOnceAllHaveSupportedItForAWhile_andNeverFalls() throws IOException {
+        assertThat(formatAfterAllSupport(2, STABLE_FOR.minusSeconds(1))).isOne();
+        assertThat(formatAfterAllSupport(1, STABLE_FOR))
+                .as("a gateway of an earlier version has rejoined")
                 .isOne();
-        assertThat(writtenOnceAllRead(2, STEADY.minusSeconds(1))).isOne();
-        assertThat(writtenOnceAllRead(2, Duration.ofSeconds(1))).isEqualTo(2);
-        assertThat(writtenOnceAllRead(1, STEADY)).isEqualTo(2);
-        assertThat(writtenOnceAllRead(3, STEADY)).isEqualTo(3);
+        assertThat(formatAfterAllSupport(2, STABLE_FOR.minusSeconds(1))).isOne();
+        assertThat(formatAfterAllSupport(2, Duration.ofSeconds(1))).isEqualTo(2);
+        assertThat(formatAfterAllSupport(1, STABLE_FOR)).isEqualTo(2);
+        assertThat(formatAfterAllSupport(3, STABLE_FOR)).isEqualTo(3);
     }
 
     private EtcdStore open() throws IOException {
@@ -52,29 +55,29 @@ class RollingUpgradeTest {
                 SeenRevision.of("a"),
                 SlotRules.of(Duration.ofMinutes(5), Duration.ZERO),
                 new SecureRandom(),
-                EtcdStore.Waiting.real(() -> etcd.now),
+                EtcdStore.TimeSource.real(() -> etcd.now),
                 Runnable::run);
     }
 
     @Test
     void anEarlierVersion_neitherStarts_norMakesABackup() throws IOException {
         open().close();
-        int next = writtenOnceAllRead(StoredFormat.newest() + 1, STEADY);
+        int next = formatAfterAllSupport(StoredFormat.newest() + 1, STABLE_FOR);
         assertThatThrownBy(this::open)
                 .hasMessageContaining("has format " + next)
-                .hasMessageContaining("start the version");
+                .hasMessageContaining("run the same version");
         assertThatThrownBy(new EtcdRegistry(etcd, keys.prefix())::read).hasMessageContaining("has format " + next);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anEarlierVersionThatWasAway_takesPartNoMore(boolean isCompacted) throws IOException {
+    void anEarlierVersionThatMissedTheUpgrade_stopsParticipating(boolean isCompacted) throws IOException {
         EtcdStore store = open();
         new SteppedRegistry(store, AuditSink.NONE, List.of(), List.of(), () -> etcd.now);
         store.tick();
         assertThat(store.isConnected()).isTrue();
 
-        writtenOnceAllRead(StoredFormat.newest() + 1, STEADY);
+        formatAfterAllSupport(StoredFormat.newest() + 1, STABLE_FOR);
         Etcd.Listener replica = etcd.listeners.get(0);
         if (isCompacted) {
             replica.compacted(etcd.etcd.revision());

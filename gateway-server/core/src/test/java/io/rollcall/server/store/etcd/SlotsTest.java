@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.etcd.Event;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.registry.Tenure;
+import io.rollcall.server.registry.Ownership;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,50 +19,57 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Which gateway decides for which slots, and when its leases run for longer, since a gateway before may still acknowledge
+ * Tests which gateway owns which slots (groups of namespaces), and when a new owner grants a "credit". The credit is
+ * extra time that is added to node leases after a takeover, because the previous owner may still be acknowledging
  * heartbeats (T1).
  */
 class SlotsTest {
     private static final SlotRules RULES =
             new SlotRules(8, Duration.ofSeconds(2), Duration.ofSeconds(1), Duration.ofSeconds(12));
-    /** With room for clocks of different rates. */
+    /**
+     * The expected extension of node leases after a takeover: the etcd lease TTL plus the grace period, with a 2%
+     * margin for clock drift.
+     */
     private static final Duration CREDIT = Duration.ofMillis(3_060);
 
-    private final SteadyEtcd etcd = new SteadyEtcd();
+    private final ReliableEtcd etcd = new ReliableEtcd();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final List<Gateway> running = new ArrayList<>();
 
-    /** A gateway's part in etcd, driven by hand. */
+    /**
+     * The part of a gateway that acquires slots and publishes the gateway's membership record. This class does work
+     * only when the test calls it.
+     */
     private final class Gateway implements Slots.Listener {
         private final String id;
         private final String peers;
-        private final Gateways known;
+        private final Membership membership;
         private final GatewayLease lease = new GatewayLease(etcd, RULES, () -> etcd.now);
         private final Slots slots;
-        private final Map<Integer, Tenure> tenures = new TreeMap<>();
+        private final Map<Integer, Ownership> owned = new TreeMap<>();
         private Reachability reachability = Reachability.FULL;
         private boolean isLeaving;
         private long next;
 
-        /** @param peers where others can ask it; null: nowhere */
+        /** @param peers the address of the gateway's peer port, or null if the gateway has no peer port */
         Gateway(String id, String peers) throws IOException {
             this.id = id;
             this.peers = peers;
-            known = new Gateways(keys, id, () -> etcd.now);
-            slots = new Slots(RULES, etcd, keys, id, lease, known, () -> etcd.now, Runnable::run, this);
-            Slots.freeOwn(etcd, keys, id);
+            membership = new Membership(keys, id, () -> etcd.now);
+            slots = new Slots(RULES, etcd, keys, id, lease, membership, () -> etcd.now, Runnable::run, this);
+            Slots.releaseStaleClaims(etcd, keys, id);
             Snapshot snapshot = Snapshot.read(etcd, keys);
-            known.begin(snapshot.watched());
-            slots.begin(snapshot.watched());
+            membership.reset(snapshot.watched());
+            slots.initialize(snapshot.watched());
             next = snapshot.revision() + 1;
             running.add(this);
         }
 
-        void turn() throws IOException {
+        void step() throws IOException {
             slots.tick();
-            known.tell(
+            membership.publish(
                     etcd,
-                    new Gateways.Gateway(
+                    new Membership.Gateway(
                             id,
                             "",
                             "",
@@ -77,17 +84,17 @@ class SlotsTest {
                             isLeaving,
                             0,
                             Instant.EPOCH),
-                    lease.present().id());
-            hear();
+                    lease.current().id());
+            deliverEvents();
         }
 
-        void hear() {
+        void deliverEvents() {
             for (Event event : etcd.etcd.since(keys.watched(), next)) {
                 next = event.getKv().getModRevision() + 1;
-                if (Requests.isWithin(keys.slots(), event.getKv().getKey())) {
+                if (Requests.hasPrefix(keys.slots(), event.getKv().getKey())) {
                     slots.changed(event);
                 } else {
-                    known.changed(event);
+                    membership.changed(event);
                 }
             }
         }
@@ -107,67 +114,71 @@ class SlotsTest {
         }
 
         Set<Duration> credits() {
-            return tenures.values().stream().map(Tenure::credit).collect(Collectors.toSet());
+            return owned.values().stream().map(Ownership::credit).collect(Collectors.toSet());
         }
 
         @Override
-        public void decides(int slot, Tenure begun) {
-            assertThat(tenures).doesNotContainKey(slot);
-            tenures.put(slot, begun);
+        public void promoted(int slot, Ownership ownership) {
+            assertThat(owned).doesNotContainKey(slot);
+            owned.put(slot, ownership);
         }
 
         @Override
-        public CompletableFuture<Void> standsBy(int slot) {
-            assertThat(tenures.remove(slot)).isNotNull();
+        public CompletableFuture<Void> demoted(int slot) {
+            assertThat(owned.remove(slot)).isNotNull();
             return CompletableFuture.completedFuture(null);
         }
     }
 
-    /** All gateways take turns; no slot is ever decided by two. */
-    private void pass(Duration time) throws IOException {
+    /** Advances time while running all gateways, and asserts that no slot ever has two active owners. */
+    private void advance(Duration time) throws IOException {
         for (long tick = 0; tick < time.toMillis(); tick += 200) {
-            etcd.pass(Duration.ofMillis(200));
+            etcd.advance(Duration.ofMillis(200));
             for (Gateway gateway : List.copyOf(running)) {
-                gateway.turn();
+                gateway.step();
             }
-            running.forEach(Gateway::hear);
-            Set<Integer> decided = new HashSet<>();
-            running.forEach(gateway -> gateway.tenures.forEach((slot, tenure) ->
-                    assertThat(!tenure.covers(etcd.now) || decided.add(slot)).isTrue()));
+            running.forEach(Gateway::deliverEvents);
+            Set<Integer> ownedSlots = new HashSet<>();
+            running.forEach(gateway -> gateway.owned.forEach(
+                    (slot, ownership) -> assertThat(!ownership.covers(etcd.now) || ownedSlots.add(slot))
+                            .isTrue()));
         }
     }
 
-    /** What rendezvous hashing gives a gateway. */
-    private static Set<Integer> share(String of, List<String> among) {
-        Rendezvous rendezvous = new Rendezvous(RULES.slots(), among);
+    /** Returns the slots that rendezvous hashing assigns to a gateway. */
+    private static Set<Integer> share(String gatewayId, List<String> gatewayIds) {
+        Rendezvous rendezvous = new Rendezvous(RULES.slots(), gatewayIds);
         Set<Integer> share = new HashSet<>();
         for (int slot = 0; slot < RULES.slots(); slot++) {
-            if (rendezvous.order(slot).get(0).equals(of)) {
+            if (rendezvous.order(slot).get(0).equals(gatewayId)) {
                 share.add(slot);
             }
         }
-        assertThat(share).as("a share that shows something").isNotEmpty().hasSizeLessThan(RULES.slots());
+        assertThat(share)
+                .as("the gateway must be assigned some but not all slots")
+                .isNotEmpty()
+                .hasSizeLessThan(RULES.slots());
         return share;
     }
 
     @Test
-    void theFirstGateway_decidesForEverything_atOnce() throws IOException {
+    void theFirstGateway_ownsAllSlotsImmediately() throws IOException {
         Gateway first = new Gateway("a", "a:1");
-        first.turn();
-        assertThat(first.tenures).hasSize(RULES.slots());
+        first.step();
+        assertThat(first.owned).hasSize(RULES.slots());
     }
 
     @Test
     void aGatewayThatJoins_getsItsShare_onceItHasRunForAWhile_withoutCredit() throws IOException {
         Gateway first = new Gateway("a", "a:1");
-        pass(Duration.ofSeconds(5));
+        advance(Duration.ofSeconds(5));
         Gateway second = new Gateway("b", "b:1");
-        pass(Duration.ofSeconds(11));
-        assertThat(second.tenures).isEmpty();
+        advance(Duration.ofSeconds(11));
+        assertThat(second.owned).isEmpty();
 
-        pass(Duration.ofSeconds(10));
-        assertThat(second.tenures.keySet()).isEqualTo(share("b", List.of("a", "b")));
-        assertThat(first.tenures.keySet()).isEqualTo(share("a", List.of("a", "b")));
+        advance(Duration.ofSeconds(10));
+        assertThat(second.owned.keySet()).isEqualTo(share("b", List.of("a", "b")));
+        assertThat(first.owned.keySet()).isEqualTo(share("a", List.of("a", "b")));
         assertThat(second.credits()).containsExactly(Duration.ZERO);
     }
 
@@ -177,99 +188,101 @@ class SlotsTest {
         Gateway second = new Gateway("b", "b:1");
         int before = 0;
         for (int tick = 0; tick < 100; tick++) {
-            pass(Duration.ofMillis(200));
-            assertThat(second.tenures).hasSizeBetween(before, before + 1);
-            before = second.tenures.size();
+            advance(Duration.ofMillis(200));
+            assertThat(second.owned).hasSizeBetween(before, before + 1);
+            before = second.owned.size();
         }
         assertThat(before).isPositive();
     }
 
     @Test
-    void t1_afterACrash_theOthersTakeEverything_withCredit() throws IOException {
+    void t1_afterACrash_theOthersClaimAllSlots_withCredit() throws IOException {
         Gateway first = new Gateway("a", "a:1");
         Gateway second = new Gateway("b", "b:1");
         Gateway third = new Gateway("c", "c:1");
-        pass(Duration.ofSeconds(30));
+        advance(Duration.ofSeconds(30));
         first.kill();
-        pass(Duration.ofSeconds(3));
+        advance(Duration.ofSeconds(3));
 
-        Set<Integer> decided = new HashSet<>(second.tenures.keySet());
-        decided.addAll(third.tenures.keySet());
-        assertThat(decided).hasSize(RULES.slots());
-        share("a", List.of("a", "b", "c")).forEach(slot -> assertThat(second.tenures
-                        .getOrDefault(slot, third.tenures.get(slot))
-                        .credit())
+        Set<Integer> ownedSlots = new HashSet<>(second.owned.keySet());
+        ownedSlots.addAll(third.owned.keySet());
+        assertThat(ownedSlots).hasSize(RULES.slots());
+        share("a", List.of("a", "b", "c")).forEach(slot -> assertThat(
+                        second.owned.getOrDefault(slot, third.owned.get(slot)).credit())
                 .isEqualTo(CREDIT));
     }
 
     @Test
-    void aGatewayThatEnds_handsOverAtOnce_andClaimsNothingMore() throws IOException {
+    void aLeavingGateway_releasesItsSlotsImmediately_andClaimsNoMore() throws IOException {
         Gateway first = new Gateway("a", "a:1");
         Gateway second = new Gateway("b", "b:1");
-        pass(Duration.ofSeconds(5));
+        advance(Duration.ofSeconds(5));
         first.leave();
-        pass(Duration.ofMillis(600));
+        advance(Duration.ofMillis(600));
 
-        assertThat(second.tenures).hasSize(RULES.slots());
+        assertThat(second.owned).hasSize(RULES.slots());
         assertThat(second.credits()).containsExactly(Duration.ZERO);
-        pass(Duration.ofSeconds(20));
-        assertThat(first.tenures).isEmpty();
+        advance(Duration.ofSeconds(20));
+        assertThat(first.owned).isEmpty();
         first.close();
     }
 
     @Test
-    void aGatewayThatIsNotReached_stepsDown_andLaterWaitsForItsShareLikeANewOne() throws IOException {
+    void anUnreachableGateway_stepsDown_andLaterWaitsForItsShareLikeANewOne() throws IOException {
         Gateway first = new Gateway("a", "a:1");
         Gateway second = new Gateway("b", "b:1");
-        pass(Duration.ofSeconds(30));
+        advance(Duration.ofSeconds(30));
         first.reachability = new Reachability(Set.of("b:1"), Set.of());
-        pass(Duration.ofSeconds(6));
-        assertThat(first.tenures).hasSize(RULES.slots());
+        advance(Duration.ofSeconds(6));
+        assertThat(first.owned).hasSize(RULES.slots());
 
-        Map<Integer, Tenure> taken = Map.copyOf(first.tenures);
-        pass(Duration.ofSeconds(30));
+        Map<Integer, Ownership> taken = Map.copyOf(first.owned);
+        advance(Duration.ofSeconds(30));
         first.reachability = Reachability.FULL;
-        pass(Duration.ofSeconds(11));
-        assertThat(first.tenures).isEqualTo(taken);
-        pass(Duration.ofSeconds(10));
-        assertThat(second.tenures.keySet()).isEqualTo(share("b", List.of("a", "b")));
+        advance(Duration.ofSeconds(11));
+        assertThat(first.owned).isEqualTo(taken);
+        advance(Duration.ofSeconds(10));
+        assertThat(second.owned.keySet()).isEqualTo(share("b", List.of("a", "b")));
     }
 
-    /** A standby refuses what it cannot pass on: nodes that know one gateway alone must find everything there. */
+    /**
+     * Verifies that a single gateway owns all slots if the gateways have no peer ports. Without peer ports, gateways
+     * cannot forward requests to each other, so the one gateway that nodes call must own every namespace.
+     */
     @Test
-    void gatewaysThatCannotAskEachOther_doNotShare() throws IOException {
+    void gatewaysWithoutPeerPorts_doNotSpreadSlots() throws IOException {
         Gateway first = new Gateway("a", null);
         Gateway second = new Gateway("b", null);
         Gateway third = new Gateway("c", null);
-        pass(Duration.ofSeconds(30));
-        assertThat(first.tenures).hasSize(RULES.slots());
+        advance(Duration.ofSeconds(30));
+        assertThat(first.owned).hasSize(RULES.slots());
         first.kill();
-        pass(Duration.ofSeconds(4));
+        advance(Duration.ofSeconds(4));
 
-        assertThat(List.of(second.tenures.size(), third.tenures.size())).containsExactlyInAnyOrder(0, RULES.slots());
+        assertThat(List.of(second.owned.size(), third.owned.size())).containsExactlyInAnyOrder(0, RULES.slots());
     }
 
     @Test
-    void aSlotThatIsLost_isTakenAgain_withoutCredit() throws IOException {
+    void aLostSlot_isReclaimed_withoutCredit() throws IOException {
         Gateway only = new Gateway("a", "a:1");
-        pass(Duration.ofSeconds(5));
+        advance(Duration.ofSeconds(5));
         long before = only.slots.token(3);
         only.slots.lose(3);
         assertThat(only.slots.token(3)).isZero();
-        pass(Duration.ofMillis(400));
+        advance(Duration.ofMillis(400));
 
         assertThat(only.slots.token(3)).isGreaterThan(before);
-        assertThat(only.tenures.get(3).credit()).isZero();
+        assertThat(only.owned.get(3).credit()).isZero();
     }
 
     @Test
-    void t1_theNextGatewayGivesCredit_ifTheOneBeforeHasJustBegun() throws IOException {
+    void t1_aNewOwnerGivesCredit_ifThePreviousOwnerWasJustPromoted() throws IOException {
         Gateway first = new Gateway("a", "a:1");
-        first.turn();
+        first.step();
         assertThat(first.credits()).containsExactly(CREDIT);
         first.close();
         Gateway second = new Gateway("b", "b:1");
-        second.turn();
+        second.step();
 
         assertThat(second.credits()).containsExactly(CREDIT);
     }
@@ -277,23 +290,25 @@ class SlotsTest {
     @Test
     void t1_aGatewayGivesCredit_afterItsOwnRestart() throws IOException {
         Gateway before = new Gateway("a", "a:1");
-        before.turn();
-        before.kill(); // perhaps as soon as it has taken over
-        Gateway again = new Gateway("a", "a:1");
-        again.turn();
+        before.step();
+        // The process dies right after acquiring its slots. The previous owner of the slots may still be acknowledging
+        // heartbeats, so the restarted process must also extend the node leases.
+        before.kill();
+        Gateway restarted = new Gateway("a", "a:1");
+        restarted.step();
 
-        assertThat(again.credits()).containsExactly(CREDIT);
+        assertThat(restarted.credits()).containsExactly(CREDIT);
     }
 
     @Test
-    void aGatewayThatStoppedWhileEtcdEndedItsLease_beginsAnew() throws IOException {
+    void aGatewayWhoseLeaseExpiredDuringAPause_reclaimsItsSlots() throws IOException {
         Gateway only = new Gateway("a", "a:1");
-        pass(Duration.ofSeconds(1));
-        etcd.pass(Duration.ofSeconds(3));
-        assertThat(only.tenures.get(0).covers(etcd.now)).isFalse();
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
+        etcd.advance(Duration.ofSeconds(3));
+        assertThat(only.owned.get(0).covers(etcd.now)).isFalse();
+        advance(Duration.ofSeconds(1));
 
-        assertThat(only.tenures).hasSize(RULES.slots());
-        assertThat(only.tenures.get(0).covers(etcd.now)).isTrue();
+        assertThat(only.owned).hasSize(RULES.slots());
+        assertThat(only.owned.get(0).covers(etcd.now)).isTrue();
     }
 }

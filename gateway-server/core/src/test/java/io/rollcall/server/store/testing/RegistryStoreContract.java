@@ -19,18 +19,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract tests of every store. A store's test extends this class and opens the store; the tests share no state.
- *
- * <p>Planted bugs that it found: removed nodes were not deleted; the ended sessions of a batch's second change were
- * lost; the history was cut by the batch's first revision; a namespace's number was taken from another one; branches
- * were not stored, or never dropped.
+ * The contract tests that every store must pass. A store's test class extends this class and implements {@link #open}.
+ * The tests share no state.
  */
 public abstract class RegistryStoreContract {
     private final ScriptedNamespace alpha = new ScriptedNamespace("alpha");
     private final ScriptedNamespace beta = new ScriptedNamespace("beta");
     private RegistryStore store;
 
-    /** Opens the store of this test, each time the same one. */
+    /** Opens the store under test. Repeated calls within one test must open the same store. */
     protected abstract RegistryStore open() throws IOException;
 
     /** Returns whether commits survive reopening the store. */
@@ -38,11 +35,14 @@ public abstract class RegistryStoreContract {
 
     @BeforeEach
     void openFirst() throws IOException {
-        begin();
+        openAndStartBranch();
     }
 
-    /** What is committed from now on is of the store's branch. */
-    private void begin() throws IOException {
+    /**
+     * Opens the store, and assigns its current history branch (comparable to a PostgreSQL timeline) to the test
+     * namespaces. Subsequent changes to those namespaces belong to that branch.
+     */
+    private void openAndStartBranch() throws IOException {
         store = open();
         alpha.startAs(branchOf(alpha));
         beta.startAs(branchOf(beta));
@@ -57,20 +57,25 @@ public abstract class RegistryStoreContract {
         store.close();
     }
 
-    /** Reopens the store, as after a restart of the gateway, if it is durable. */
+    /**
+     * Closes and reopens a durable store to simulate a gateway restart. Does nothing for a store that is not durable.
+     */
     private void reopen() throws IOException {
         if (isDurable()) {
             store.close();
-            begin();
+            openAndStartBranch();
         }
     }
 
-    /** Commits at once what a store takes at once, and the rest in parts, as a gateway does. */
+    /**
+     * Commits a batch as a gateway does. If the changes to a namespace exceed the store's limits, those changes are
+     * split into several commits. The changes to all other namespaces are committed together.
+     */
     private void commit(List<NamespaceChanges> batch) throws IOException {
         List<NamespaceChanges> whole = new ArrayList<>();
         for (NamespaceChanges changes : batch) {
             ScriptedNamespace script = changes.namespace().equals(alpha.name()) ? alpha : beta;
-            List<NamespaceChanges> parts = script.within(store.limits(), changes);
+            List<NamespaceChanges> parts = script.split(store.limits(), changes);
             if (parts.size() == 1) {
                 whole.add(changes);
             } else {
@@ -91,7 +96,7 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void theRegistryId_isTheStoresOwn() throws IOException {
+    void theRegistryId_isStableAndUnique() throws IOException {
         String id = store.registryId();
         reopen();
         assertThat(store.registryId()).isEqualTo(id);
@@ -103,7 +108,7 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void d1_whatWasCommitted_isThereAgain() throws IOException {
+    void d1_committedChanges_surviveAReopen() throws IOException {
         commit(List.of(alpha.register(1, 11).register(2, 21).lead(1, 7).take()));
         commit(List.of(alpha.register(2, 22).remove(1).raiseEpoch().take()));
         reopen();
@@ -111,7 +116,7 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void d1_anyChangesInAnyBatches_areThereAgain() throws IOException {
+    void d1_randomBatches_surviveAReopen() throws IOException {
         for (int seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             for (int batch = 0; batch < 10; batch++) {
@@ -155,7 +160,7 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void theHistory_sharesTheNodesThatAreStillAsItLeftThem() throws IOException {
+    void theHistory_sharesUnchangedNodeInstancesWithTheState() throws IOException {
         commit(List.of(alpha.register(1, 11).register(2, 21).register(1, 12).take()));
         reopen();
         StoredNamespace loaded = loaded(alpha);
@@ -168,10 +173,10 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void w1_theHistory_isHeldFarEnough_andBounded() throws IOException {
+    void w1_theHistory_retainsExactlyTheEntryLimit() throws IOException {
         List<LogEntry> committed = new ArrayList<>();
-        int most = RegistryStore.HELD_ENTRIES + RegistryStore.HELD_ENTRIES / 2;
-        for (int entry = 1; entry <= most; entry += 64) {
+        int total = RegistryStore.RETAINED_ENTRIES + RegistryStore.RETAINED_ENTRIES / 2;
+        for (int entry = 1; entry <= total; entry += 64) {
             for (int i = 0; i < 64; i++) {
                 alpha.register(1 + i % 8, entry + i);
             }
@@ -180,16 +185,19 @@ public abstract class RegistryStoreContract {
             commit(List.of(changes));
         }
         reopen();
-        List<LogEntry> held = loaded(alpha).history();
-        assertThat(held).hasSize(RegistryStore.HELD_ENTRIES);
-        assertThat(held).isEqualTo(committed.subList(committed.size() - held.size(), committed.size()));
+        List<LogEntry> retained = loaded(alpha).history();
+        assertThat(retained).hasSize(RegistryStore.RETAINED_ENTRIES);
+        assertThat(retained).isEqualTo(committed.subList(committed.size() - retained.size(), committed.size()));
     }
 
-    /** Without the limit one node that changes often takes 64 MiB, in memory and on disk. */
+    /**
+     * Verifies that the history is limited in bytes as well as in entries. Without the byte limit, frequent changes to
+     * one large node could use 64 MiB in memory and on disk.
+     */
     @Test
     void w1_theHistory_isBoundedByItsSize_alsoAcrossARestart() throws IOException {
         int size = 256 << 10;
-        int enough = (int) (RegistryStore.HELD_BYTES / size) + 10;
+        int enough = (int) (RegistryStore.RETAINED_BYTES / size) + 10;
         for (int entry = 1; entry <= enough; entry++) {
             commit(List.of(alpha.registerLarge(1, entry, size).take()));
             if (entry == enough / 2) {
@@ -197,14 +205,15 @@ public abstract class RegistryStoreContract {
             }
         }
         reopen();
-        List<LogEntry> held = loaded(alpha).history();
-        assertThat(held.stream().mapToLong(LogEntry::heldBytes).sum())
-                .isBetween(RegistryStore.HELD_BYTES / 2, RegistryStore.HELD_BYTES);
-        assertThat(held.get(held.size() - 1).revision()).isEqualTo(alpha.state().revision());
+        List<LogEntry> retained = loaded(alpha).history();
+        assertThat(retained.stream().mapToLong(LogEntry::estimatedBytes).sum())
+                .isBetween(RegistryStore.RETAINED_BYTES / 2, RegistryStore.RETAINED_BYTES);
+        assertThat(retained.get(retained.size() - 1).revision())
+                .isEqualTo(alpha.state().revision());
     }
 
     @Test
-    void w1_eachOpening_hasABranch_thatIsKeptFromItsFirstChangeOn() throws IOException {
+    void w1_eachOpen_startsABranch_thatIsStoredWithItsFirstChange() throws IOException {
         long first = branchOf(alpha);
         assertThat(first).isNotZero();
         commit(List.of(alpha.startAs(first).register(1, 1).take()));
@@ -220,12 +229,12 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void w1_branchesOfRevisionsThatAreHeldNoMore_areDropped() throws IOException {
+    void w1_branchesOutsideTheRetainedHistory_areDropped() throws IOException {
         commit(List.of(alpha.register(1, 1).take()));
         reopen();
         long second = branchOf(alpha);
         commit(List.of(alpha.register(1, 2).take()));
-        for (int entry = 0; entry < RegistryStore.HELD_ENTRIES; entry++) {
+        for (int entry = 0; entry < RegistryStore.RETAINED_ENTRIES; entry++) {
             alpha.raiseEpoch();
         }
         commit(List.of(alpha.take()));
@@ -236,7 +245,7 @@ public abstract class RegistryStoreContract {
         assertThat(branches(alpha))
                 .isEqualTo(
                         isDurable()
-                                ? List.of(new Branch(second, 2), new Branch(third, RegistryStore.HELD_ENTRIES + 3))
+                                ? List.of(new Branch(second, 2), new Branch(third, RegistryStore.RETAINED_ENTRIES + 3))
                                 : List.of(new Branch(second, 1)));
     }
 
@@ -245,13 +254,13 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void d1_moreThanACommitMayHold_isThereAgain() throws IOException {
+    void d1_changesBeyondTheCommitLimits_surviveAReopen() throws IOException {
         for (int node = 1; node <= 129; node++) {
             alpha.register(node, 1);
         }
         commit(List.of(alpha.take()));
         for (int node = 1; node <= 129; node++) {
-            alpha.registerLarge(node, 2, 13_000); // 1.6 MiB in all
+            alpha.registerLarge(node, 2, 13_000); // 1.6 MiB in total
         }
         commit(List.of(alpha.take(), beta.register(1, 1).take()));
         reopen();
@@ -260,7 +269,7 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void severalChangesOfOneNode_inABatch_leaveTheLast() throws IOException {
+    void severalChangesToOneNodeInABatch_storeTheLast() throws IOException {
         commit(List.of(
                 alpha.register(1, 11).remove(1).register(1, 12).register(1, 13).take()));
         reopen();
@@ -268,7 +277,7 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void t2_endedSessions_areRemembered_alsoOfNodesThatAreGone() throws IOException {
+    void t2_endedSessions_areStored_evenForRemovedNodes() throws IOException {
         for (int session = 1; session <= 40; session++) {
             alpha.register(1, session);
         }
@@ -286,7 +295,7 @@ public abstract class RegistryStoreContract {
         assertThat(stateOf(alpha)).isEqualTo(alpha.state());
     }
 
-    /** As a gateway has it that begins to decide. */
+    /** Returns the stored state as a gateway would see it right after becoming the namespace's owner. */
     private NamespaceState stateOf(ScriptedNamespace namespace) throws IOException {
         return loaded(namespace).state().startedAs(branchOf(namespace));
     }
@@ -294,7 +303,7 @@ public abstract class RegistryStoreContract {
     private StoredNamespace loaded(ScriptedNamespace namespace) throws IOException {
         StoredNamespace stored = store.load().get(namespace.name());
         if (stored == null) {
-            throw new AssertionError("nothing is stored of " + namespace.name());
+            throw new AssertionError("nothing is stored for " + namespace.name());
         }
         return stored;
     }

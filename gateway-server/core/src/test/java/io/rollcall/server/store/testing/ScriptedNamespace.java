@@ -24,23 +24,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** Generates a namespace's changes for tests, scripted or random, batch by batch. Used by one thread. */
+/** A test helper that generates batches of scripted or random changes to one namespace. Not thread-safe. */
 public final class ScriptedNamespace {
     private static final Instant NOW = Instant.parse("2026-11-01T12:00:00.123456789Z");
-    private static final List<String> ODD_TEXTS = List.of(
+    private static final List<String> UNUSUAL_STRINGS = List.of(
             "", "plain", "with \"quotes\" and 'more'", "ünïcödé 漢字 🚀", "line\nbreak\tand \\", "x".repeat(2_000));
 
     private final NamespaceName name;
     private final List<LogEntry> uncommitted = new ArrayList<>();
     private NamespaceState state = NamespaceState.empty(NOW);
-    /** The state after each revision, to cut a batch into parts. */
+    /** The state after each revision, used to split a batch into smaller batches. */
     private final Map<Long, NamespaceState> states = new HashMap<>();
 
     public ScriptedNamespace(String name) {
         this.name = new NamespaceName(name);
     }
 
-    /** Sets the branch of later changes. */
+    /** Sets the history branch (comparable to a PostgreSQL timeline) to which subsequent changes belong. */
     public ScriptedNamespace startAs(long branch) {
         state = state.startedAs(branch);
         return this;
@@ -50,17 +50,17 @@ public final class ScriptedNamespace {
         return name;
     }
 
-    /** Returns the state with all changes so far, taken or not. */
+    /** Returns the state after all changes so far, including those that {@link #take} has not returned yet. */
     public NamespaceState state() {
         return state;
     }
 
-    /** Registers a node in a new session; its previous session ends. */
+    /** Registers a node in a new session, which ends the node's previous session, if any. */
     public ScriptedNamespace register(int id, long incarnation) {
         return put(id, incarnation, NodeStatus.ACTIVE, new NodeDetails("10.0.0.1", 5000, List.of("raft"), Map.of()));
     }
 
-    /** Registers a node with details of this size. */
+    /** Registers a node with a metadata value that is {@code bytes} bytes long. */
     public ScriptedNamespace registerLarge(int id, long incarnation, int bytes) {
         return put(
                 id,
@@ -72,7 +72,7 @@ public final class ScriptedNamespace {
     public ScriptedNamespace remove(int id) {
         Optional<SessionEnd> ended = state.node(NodeId.of(id))
                 .map(node -> new SessionEnd(node.session().incarnation(), SessionEnd.Reason.REMOVED));
-        return add(new Change.NodeGone(next(), NodeId.of(id), ended));
+        return add(new Change.NodeRemoved(next(), NodeId.of(id), ended));
     }
 
     public ScriptedNamespace lead(int id, long term) {
@@ -93,11 +93,11 @@ public final class ScriptedNamespace {
             if (kind == 0) {
                 conflict(random);
             } else if (kind == 1) {
-                found(random);
+                changeBootstrap(random);
             } else if (kind < 4 && state.node(NodeId.of(id)).isPresent()) {
                 remove(id);
             } else {
-                put(id, random.nextLong() | 1, any(NodeStatus.values(), random), details(random));
+                put(id, random.nextLong() | 1, pick(NodeStatus.values(), random), details(random));
             }
         }
         return this;
@@ -112,10 +112,11 @@ public final class ScriptedNamespace {
                 next(), new LeaderRegister(random.nextInt(99), NodeId.of(3), leader, NOW, conflict)));
     }
 
-    private void found(Random random) {
-        Session founder = random.nextBoolean() ? session(random) : null;
+    private void changeBootstrap(Random random) {
+        Session bootstrapNode = random.nextBoolean() ? session(random) : null;
         add(new Change.BootstrapChanged(
-                next(), new Bootstrap(state.bootstrap().epoch() + random.nextInt(3), founder, random.nextBoolean())));
+                next(),
+                new Bootstrap(state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean())));
     }
 
     private static Session session(Random random) {
@@ -127,12 +128,12 @@ public final class ScriptedNamespace {
         return new NodeDetails(
                 "host-" + random.nextInt(1_000),
                 1 + random.nextInt(65_535),
-                List.of(any(ODD_TEXTS.toArray(String[]::new), random)),
-                Map.of("key", any(ODD_TEXTS.toArray(String[]::new), random)));
+                List.of(pick(UNUSUAL_STRINGS.toArray(String[]::new), random)),
+                Map.of("key", pick(UNUSUAL_STRINGS.toArray(String[]::new), random)));
     }
 
-    private static <T> T any(T[] of, Random random) {
-        return of[random.nextInt(of.length)];
+    private static <T> T pick(T[] values, Random random) {
+        return values[random.nextInt(values.length)];
     }
 
     private ScriptedNamespace put(int id, long incarnation, NodeStatus status, NodeDetails details) {
@@ -154,21 +155,21 @@ public final class ScriptedNamespace {
         return this;
     }
 
-    /** Returns the changes since the last call, as a batch. */
+    /** Returns, as one batch, the changes that were made since the previous call of this method. */
     public NamespaceChanges take() {
         NamespaceChanges changes = new NamespaceChanges(name, uncommitted, state);
         uncommitted.clear();
         return changes;
     }
 
-    /** Cuts a batch of this namespace into parts that a store takes, as a gateway does. */
-    List<NamespaceChanges> within(Limits limits, NamespaceChanges batch) {
+    /** Splits a batch of this namespace's changes into smaller batches that fit a store's limits, as a gateway does. */
+    List<NamespaceChanges> split(Limits limits, NamespaceChanges batch) {
         List<NamespaceChanges> parts = new ArrayList<>();
         List<LogEntry> part = new ArrayList<>();
         int rows = 1;
         long bytes = 0;
         for (LogEntry entry : batch.entries()) {
-            boolean fits = rows + entry.rows() <= limits.rows() && bytes + entry.heldBytes() <= limits.bytes();
+            boolean fits = rows + entry.rows() <= limits.rows() && bytes + entry.estimatedBytes() <= limits.bytes();
             if (!fits && !part.isEmpty()) {
                 parts.add(part(part));
                 part.clear();
@@ -177,7 +178,7 @@ public final class ScriptedNamespace {
             }
             part.add(entry);
             rows += entry.rows();
-            bytes += entry.heldBytes();
+            bytes += entry.estimatedBytes();
         }
         parts.add(part(part));
         return parts;

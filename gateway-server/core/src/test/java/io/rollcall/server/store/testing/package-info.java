@@ -1,4 +1,4 @@
-/** Tests that every {@link io.rollcall.server.registry.RegistryStore} must pass. */
+/** Contract tests for all implementations of {@link io.rollcall.server.registry.RegistryStore}. */
 @NullMarked
 package io.rollcall.server.store.testing;
 

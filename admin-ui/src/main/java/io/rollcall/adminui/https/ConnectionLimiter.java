@@ -1,0 +1,204 @@
+package io.rollcall.adminui.https;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the connections of unauthenticated clients, so that they cannot crowd out other clients.
+ *
+ * <pre>
+ *  a connection opens        ──► it counts against the limit of its network and against the total limit
+ *  a limit is exceeded       ──► a connection of that network (for the total limit, the busiest network) is evicted
+ *  the client authenticates  ──► its connection is no longer counted and is never evicted
+ *  every second              ──► connections that are too slow to send a request or read a response are closed
+ * </pre>
+ *
+ * <p>A network is one IPv4 address or one IPv6 /64 prefix. New connections are never refused. Instead, the connection
+ * that has been idle longest is evicted, so a client that completes its request promptly is served regardless of how
+ * many others stall. Connections with many pending requests are evicted first, and a connection is never evicted while
+ * its request is being processed. Thread-safe.
+ */
+final class ConnectionLimiter implements Connection.Listener {
+    private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+
+    private final ClientLimits limits;
+    private final Ticker ticker;
+    private final Map<Connection, ClientConnection> open = new HashMap<>();
+    private final Map<String, Integer> weightByNetwork = new HashMap<>();
+    private int totalWeight;
+    private int trustedCount;
+    private long closedCount;
+    private long lastLogTime;
+
+    ConnectionLimiter(ClientLimits limits, Ticker ticker) {
+        this.limits = limits;
+        this.ticker = ticker;
+        this.lastLogTime = ticker.read() - LOG_INTERVAL.toNanos();
+    }
+
+    /**
+     * Starts tracking a new connection. Jetty also reports the HTTP connections that it layers on top of each TLS
+     * connection; this method ignores those HTTP connections, so that each socket is counted once.
+     */
+    @Override
+    public void onOpened(Connection connection) {
+        if (connection instanceof SslConnection) {
+            String network = network(connection.getEndPoint().getRemoteSocketAddress());
+            ClientConnection client = new ClientConnection(this, connection, network, ticker.read());
+            synchronized (this) {
+                open.put(connection, client);
+                addWeight(client, 1);
+            }
+            evictIfOverLimit(client);
+        }
+    }
+
+    @Override
+    public synchronized void onClosed(Connection connection) {
+        ClientConnection client = open.get(connection);
+        if (client != null) {
+            remove(client);
+        }
+    }
+
+    /** Records that a request's headers have arrived. Returns empty if the connection has already been closed. */
+    Optional<ClientConnection> begin(Connection connection, PendingRequest pending) {
+        ClientConnection client;
+        synchronized (this) {
+            client = open.get(connection);
+            if (client == null) {
+                return Optional.empty();
+            }
+            client.begin(pending, ticker.read());
+            addWeight(client, 1);
+        }
+        evictIfOverLimit(client);
+        return Optional.of(client);
+    }
+
+    /** Records that the request's whole body has arrived, so the server is now processing the request. */
+    synchronized void bodyReceived(PendingRequest pending) {
+        pending.bodyReceived(ticker.read());
+    }
+
+    /** Records that the server has produced the response and is now waiting for the client to read it. */
+    synchronized void handled(PendingRequest pending) {
+        pending.handled(ticker.read());
+    }
+
+    /** Records that the request has completed, successfully or not. */
+    synchronized void end(ClientConnection client, PendingRequest pending) {
+        if (client.isOpen()) {
+            addWeight(client, -1);
+            client.end(pending, ticker.read());
+        }
+    }
+
+    synchronized void trust(ClientConnection client) {
+        if (client.isOpen() && !client.isTrusted() && trustedCount < limits.maxTrusted()) {
+            addWeight(client, -client.weight());
+            client.markTrusted();
+            trustedCount++;
+        }
+    }
+
+    /** Closes all connections that have exceeded a timeout. */
+    void closeTimedOut() {
+        List<ClientConnection> timedOut;
+        synchronized (this) {
+            long now = ticker.read();
+            timedOut = open.values().stream()
+                    .filter(client -> client.isTimedOut(limits, now))
+                    .toList();
+            timedOut.forEach(this::remove);
+        }
+        timedOut.forEach(this::close);
+    }
+
+    private void addWeight(ClientConnection client, int delta) {
+        if (!client.isTrusted()) {
+            totalWeight += delta;
+            weightByNetwork.merge(client.network(), delta, (a, b) -> a + b == 0 ? null : a + b);
+        }
+    }
+
+    private void remove(ClientConnection client) {
+        open.remove(client.connection());
+        addWeight(client, -client.weight());
+        if (client.isTrusted()) {
+            trustedCount--;
+        }
+        client.markClosed();
+    }
+
+    private void evictIfOverLimit(ClientConnection newest) {
+        Optional<ClientConnection> victim;
+        synchronized (this) {
+            if (weightByNetwork.getOrDefault(newest.network(), 0) > limits.maxPerNetwork()) {
+                victim = evictionCandidate(newest.network());
+            } else if (totalWeight > limits.maxTotal()) {
+                victim = evictionCandidate(weightByNetwork.entrySet().stream()
+                        .max(Map.Entry.comparingByValue())
+                        .orElseThrow()
+                        .getKey());
+            } else {
+                return;
+            }
+            // Remove the evicted connection from the count now, without waiting for Jetty to call onClosed(), so that
+            // the next connection can be admitted immediately.
+            victim.ifPresent(this::remove);
+        }
+        victim.ifPresent(this::close);
+    }
+
+    private Optional<ClientConnection> evictionCandidate(String network) {
+        return open.values().stream()
+                .filter(client -> !client.isTrusted()
+                        && !client.isBeingServed()
+                        && client.network().equals(network))
+                .min(Comparator.comparing(ClientConnection::hasManyRequests)
+                        .reversed()
+                        .thenComparingLong(ClientConnection::lastActivity));
+    }
+
+    /**
+     * Closes the connection. Also logs a warning, unless one was logged in the last minute. Must be called without
+     * holding this object's lock, because Jetty may call {@link #onClosed} synchronously.
+     */
+    private void close(ClientConnection client) {
+        client.close();
+        long closedSoFar;
+        synchronized (this) {
+            closedCount++;
+            long now = ticker.read();
+            if (now - lastLogTime < LOG_INTERVAL.toNanos()) {
+                return;
+            }
+            lastLogTime = now;
+            closedSoFar = closedCount;
+        }
+        log.warn(
+                "Closed an HTTPS connection from {} because it timed out or exceeded the connection limit"
+                        + " ({} such connections closed since startup)",
+                client,
+                closedSoFar);
+    }
+
+    private static String network(SocketAddress address) {
+        return address instanceof InetSocketAddress inet
+                ? ClientNetwork.of(inet.getAddress().getHostAddress())
+                : String.valueOf(address);
+    }
+}

@@ -1,0 +1,110 @@
+package io.rollcall.adminui.httpsd;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.adminui.ClientCertificates;
+import io.rollcall.adminui.HttpSdBackend;
+import io.rollcall.adminui.ThreadMonitor;
+import io.rollcall.adminui.https.ClientIdentityTracker;
+import io.rollcall.adminui.https.ClientLimits;
+import io.rollcall.adminui.https.HttpsConnector;
+import io.rollcall.adminui.https.HttpsServer;
+import io.rollcall.adminui.https.PemIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+
+/**
+ * Serves Prometheus HTTP service discovery (http_sd) on a dedicated port. The client's certificate identifies a
+ * namespace, and the response lists the nodes of that namespace.
+ *
+ * <pre>
+ *  Prometheus ──TLS, client certificate──► {@link ClientCertificates} ──► {@link TargetsHandler} ──► {@link HttpSdBackend}
+ * </pre>
+ *
+ * Thread-safe.
+ */
+public final class HttpSdServer implements AutoCloseable {
+    private final Server server;
+    private final SslContextFactory.Server tls;
+
+    private HttpSdServer(Server server, SslContextFactory.Server tls) {
+        this.server = server;
+        this.tls = tls;
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @param port the port, from 0 to 65535; 0 selects a free port
+     * @param certificateChain a file of PEM certificates, starting with the server's own
+     * @param privateKey a file with the server's unencrypted PEM key
+     * @param threadMonitor notified of each request that fails with an {@link Error}
+     * @throws IOException if the certificate or key is unusable, or the port cannot be bound
+     */
+    public static <C> HttpSdServer start(
+            String host,
+            int port,
+            Path certificateChain,
+            Path privateKey,
+            ClientCertificates<C> certificates,
+            HttpSdBackend<C> backend,
+            ThreadMonitor threadMonitor)
+            throws IOException {
+        SslContextFactory.Server tls =
+                HttpsConnector.mutualTls(PemIdentity.read(certificateChain, privateKey), certificates.trustManager());
+        ClientIdentityTracker<C> clients = new ClientIdentityTracker<>(certificates);
+        Server server = HttpsServer.create(
+                host,
+                port,
+                tls,
+                new TargetsHandler<>(clients, backend, threadMonitor),
+                clients,
+                ClientLimits.defaults(),
+                Ticker.systemTicker());
+        HttpSdServer started = new HttpSdServer(server, tls);
+        try {
+            server.start();
+            return started;
+        } catch (Exception e) {
+            started.closeAfterFailure(e);
+            throw HttpsServer.cannotListen("the http_sd server", host, port, "--sd-port", e);
+        } catch (Error e) {
+            started.closeAfterFailure(e);
+            throw e;
+        }
+    }
+
+    private void closeAfterFailure(Throwable failure) {
+        try {
+            close();
+        } catch (IOException | RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Returns the port that the server listens on. */
+    public int port() {
+        return ((ServerConnector) server.getConnectors()[0]).getLocalPort();
+    }
+
+    /**
+     * Replaces the certificate for new connections. Open connections are not affected.
+     *
+     * @throws IOException if the new certificate is unusable, in which case the previous one stays active
+     */
+    public void reloadCertificate(Path certificateChain, Path privateKey) throws IOException {
+        HttpsConnector.reload(tls, PemIdentity.read(certificateChain, privateKey));
+    }
+
+    /** Stops listening, and closes all connections. Idempotent. */
+    @Override
+    public void close() throws IOException {
+        try {
+            server.stop();
+        } catch (Exception e) {
+            throw new IOException("failed to stop the http_sd server: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.rollcall.adminui.httpsd;
+
+import io.rollcall.adminui.HttpSdBackend;
+import io.rollcall.adminui.ThreadMonitor;
+import io.rollcall.adminui.https.ClientConnection;
+import io.rollcall.adminui.https.ClientIdentityTracker;
+import io.rollcall.adminui.page.SecurityHeaders;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles {@code GET /sd/v1/targets}. Returns 200 with the target list as JSON, or an error status with a one-line
+ * message. Prometheus keeps its previous targets if the status is not 200.
+ *
+ * <p>This is a plain Jetty handler instead of a Javalin route, because Javalin would copy each target list. The handler
+ * never blocks on a client.
+ */
+final class TargetsHandler<C> extends Handler.Abstract {
+    static final String PATH = "/sd/v1/targets";
+
+    private static final Logger log = LoggerFactory.getLogger(TargetsHandler.class);
+
+    private final ClientIdentityTracker<C> clients;
+    private final HttpSdBackend<C> backend;
+    private final ThreadMonitor threadMonitor;
+
+    TargetsHandler(ClientIdentityTracker<C> clients, HttpSdBackend<C> backend, ThreadMonitor threadMonitor) {
+        this.clients = clients;
+        this.backend = backend;
+        this.threadMonitor = threadMonitor;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        SecurityHeaders.forEach(Request.getServerName(request), response.getHeaders()::put);
+        ResponseWriter writer = new ResponseWriter(request, response, callback, threadMonitor);
+        if (!PATH.equals(Request.getPathInContext(request))) {
+            writer.refuse(HttpStatus.NOT_FOUND_404, "unknown path; targets are served at " + PATH, Duration.ZERO);
+        } else if (!HttpMethod.GET.is(request.getMethod()) && !HttpMethod.HEAD.is(request.getMethod())) {
+            response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");
+            writer.refuse(HttpStatus.METHOD_NOT_ALLOWED_405, "method not allowed; use GET or HEAD", Duration.ZERO);
+        } else {
+            queryBackend(request, writer);
+        }
+        return true;
+    }
+
+    private void queryBackend(Request request, ResponseWriter writer) {
+        Map<String, List<String>> parameters = new HashMap<>();
+        try {
+            Request.extractQueryParameters(request)
+                    .forEach(parameter -> parameters.put(parameter.getName(), parameter.getValues()));
+        } catch (RuntimeException e) {
+            writer.refuse(
+                    HttpStatus.BAD_REQUEST_400,
+                    "the URL's query string cannot be decoded (expected: percent-encoded UTF-8)",
+                    Duration.ZERO);
+            return;
+        }
+        try {
+            HttpSdBackend.Request backendRequest = new HttpSdBackend.Request(
+                    request.getConnectionMetaData().getRemoteSocketAddress(),
+                    request.getHeaders().getValuesList(HttpHeader.AUTHORIZATION),
+                    parameters);
+            backend.targets(backendRequest, clients.of(request), writer);
+        } catch (RuntimeException | Error e) {
+            writer.failed(e);
+        }
+    }
+
+    /** Writes the response to one request. */
+    private record ResponseWriter(Request request, Response response, Callback callback, ThreadMonitor threadMonitor)
+            implements HttpSdBackend.Reply {
+        @Override
+        public void targets(ByteBuffer json, Runnable onSent) {
+            ClientConnection.of(request).trust();
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
+            response.getHeaders().put(HttpHeader.CONTENT_LENGTH, json.remaining());
+            response.write(true, json, Callback.from(onSent, callback));
+        }
+
+        @Override
+        public void refuse(int status, String message, Duration retryAfter) {
+            response.setStatus(status);
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
+            if (status == HttpStatus.UNAUTHORIZED_401) {
+                response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
+            }
+            if (!retryAfter.isZero()) {
+                long secondsRoundedUp = retryAfter.plusSeconds(1).minusNanos(1).toSeconds();
+                response.getHeaders().put(HttpHeader.RETRY_AFTER, secondsRoundedUp);
+            }
+            response.write(true, StandardCharsets.UTF_8.encode(message + "\n"), callback);
+        }
+
+        @Override
+        public void failed(Throwable thrown) {
+            if (thrown instanceof Error error) {
+                threadMonitor.requestFailed(error);
+            }
+            log.error("An http_sd request failed", thrown);
+            refuse(
+                    HttpStatus.INTERNAL_SERVER_ERROR_500,
+                    "internal error; see the gateway's log for details",
+                    Duration.ZERO);
+        }
+    }
+}

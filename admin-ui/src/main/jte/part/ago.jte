@@ -1,0 +1,5 @@
+@import io.rollcall.adminui.page.Formats
+@import java.time.Instant
+@param Instant time
+@param Instant now
+<time datetime="${time.toString()}" title="${Formats.timestamp(time)}">${Formats.ago(time, now)}</time>

@@ -1,0 +1,12 @@
+@import io.rollcall.adminui.ConsoleBackend.GatewayView
+@import io.rollcall.adminui.page.ApiEquivalent
+@import io.rollcall.adminui.page.ShellCommand
+@param ApiEquivalent api
+@param GatewayView gateway
+<p><strong>JSON</strong> <a class="mono wrap" href="${api.path()}">${api.path()}</a></p>
+<p><strong>curl</strong> <span class="muted">with an API token in <code>$TOKEN</code></span></p>
+@template.part.command(text = ShellCommand.curl(api.path(), gateway))
+@if(!api.command().isEmpty())
+<p><strong>Command line</strong></p>
+@template.part.command(text = api.command())
+@endif

@@ -1,0 +1,10 @@
+@import io.rollcall.adminui.ConsoleReports.GatewayEvent
+@import java.time.Instant
+@import java.util.List
+@param List<GatewayEvent> events
+@param Instant now
+<ul class="event-list">
+    @for(var event : events)
+    <li>@template.part.ago(time = event.time(), now = now) <a id="event-${event.line()}" href="/events/${event.line()}">${event.summary()}</a></li>
+    @endfor
+</ul>

@@ -1,0 +1,51 @@
+package io.rollcall.adminui;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Records audit events as lines of text. After {@code setFailing(true)}, {@link #recordAction} throws and records
+ * nothing.
+ */
+final class RecordingAudit implements ConsoleAudit {
+    private final List<String> entries = new CopyOnWriteArrayList<>();
+    private volatile boolean failing;
+
+    void setFailing(boolean enabled) {
+        failing = enabled;
+    }
+
+    List<String> entries() {
+        return entries;
+    }
+
+    @Override
+    public void signedIn(String user, String address) {
+        entries.add("signed in: " + user + " from " + address);
+    }
+
+    @Override
+    public void signedOut(String user, String address) {
+        entries.add("signed out: " + user + " from " + address);
+    }
+
+    @Override
+    public void signInRefused(String user, String address, RefusalReason reason) {
+        entries.add("sign-in refused: " + user + " from " + address + ": " + reason);
+    }
+
+    @Override
+    public void recordAction(String user, String address, UserAction action) throws IOException {
+        if (failing) {
+            throw new IOException("disk full");
+        }
+        String details = action.details().isEmpty() ? "" : " " + action.details();
+        entries.add("action: " + user + " from " + address + ": " + action.name() + details);
+    }
+
+    @Override
+    public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
+        entries.add("action refused: " + user + " from " + address + ": " + action.name() + ": " + reason);
+    }
+}

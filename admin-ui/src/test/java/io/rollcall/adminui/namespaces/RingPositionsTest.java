@@ -1,0 +1,64 @@
+package io.rollcall.adminui.namespaces;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.adminui.ConsoleBackend.NodeState;
+import io.rollcall.adminui.ConsoleBackend.NodeView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RingPositionsTest {
+
+    @Test
+    void removedNode_leavesAGap_andOthersKeepTheirPositions() {
+        List<NodeView> before = nodes(11, 12, 13, 14);
+        List<NodeView> after = nodes(11, 12, 14);
+        assertThat(RingPositions.of(before).of(before.get(3), 3)).isEqualTo(3);
+        assertThat(RingPositions.of(after).of(after.get(2), 2)).isEqualTo(3);
+        assertThat(RingPositions.of(after).count()).isEqualTo(4);
+    }
+
+    @Test
+    void largeNamespace_keepsPositions_whenNodesChangeAtEitherEnd() {
+        List<NodeView> before = nodes(IntStream.rangeClosed(10, 1_001).toArray());
+        List<NodeView> after = nodes(IntStream.rangeClosed(12, 1_003).toArray());
+        assertThat(RingPositions.of(after)).isEqualTo(RingPositions.of(before));
+    }
+
+    @Test
+    void sparseIds_arePlacedConsecutively() {
+        List<NodeView> nodes = nodes(7, 4_000, Integer.MAX_VALUE);
+        RingPositions places = RingPositions.of(nodes);
+        assertThat(places).isEqualTo(new RingPositions(0, 3));
+        assertThat(places.of(nodes.get(2), 2)).isEqualTo(2);
+    }
+
+    private static List<NodeView> nodes(int... ids) {
+        return Arrays.stream(ids)
+                .mapToObj(id -> node(id, NodeState.ACTIVE, false))
+                .toList();
+    }
+
+    private static NodeView node(int id, NodeState state, boolean leader) {
+        return new NodeView(
+                id,
+                "10.0.0.1",
+                5_000,
+                state,
+                leader,
+                false,
+                List.of(),
+                Map.of(),
+                Instant.EPOCH,
+                Instant.EPOCH,
+                Duration.ZERO,
+                id,
+                Optional.empty());
+    }
+}

@@ -1,0 +1,112 @@
+package io.rollcall.devcerts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the files of the output directory during one run of dev-certs. A file is written only if its content
+ * changes. Writes are atomic: a temporary file is created with the final permissions and then renamed. File names are
+ * relative to the root and use {@code /} as the separator. Requires a POSIX file system. Not thread-safe.
+ */
+final class OutputDirectory {
+    private final Path root;
+    private final List<Path> written = new ArrayList<>();
+
+    OutputDirectory(Path root) {
+        this.root = root;
+    }
+
+    Path path(String name) {
+        return root.resolve(name);
+    }
+
+    /** Returns the files that this instance has written, in the order in which they were written. */
+    List<Path> written() {
+        return List.copyOf(written);
+    }
+
+    /** Returns the content of a file, or null if the file does not exist. */
+    @Nullable
+    String read(String name) {
+        Path file = path(name);
+        try {
+            return Files.readString(file, UTF_8);
+        } catch (NoSuchFileException e) {
+            return null;
+        } catch (IOException e) {
+            throw new DevCertsException("Cannot read " + file + " (" + e + ")", e);
+        }
+    }
+
+    String readRequired(String name) {
+        String text = read(name);
+        if (text == null) {
+            throw new DevCertsException(path(name) + " is missing: run scripts/dev-certs " + root);
+        }
+        return text;
+    }
+
+    /** Writes a world-readable file. */
+    void writePublic(String name, String text) {
+        write(name, text, "rw-r--r--");
+    }
+
+    /** Writes a file readable only by its owner. */
+    void writePrivate(String name, String text) {
+        write(name, text, "rw-------");
+    }
+
+    /**
+     * Lists the subdirectories of the directory {@code name}, sorted by name. Returns an empty list if that directory
+     * does not exist.
+     */
+    List<String> directories(String name) {
+        Path directory = path(name);
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(Files::isDirectory)
+                    .map(entry -> String.valueOf(entry.getFileName()))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new DevCertsException("Cannot list " + directory + " (" + e + ")", e);
+        }
+    }
+
+    private void write(String name, String text, String mode) {
+        if (text.equals(read(name))) {
+            return;
+        }
+        Path file = path(name);
+        Path directory = root.resolve(name).resolveSibling("");
+        try {
+            Files.createDirectories(directory);
+            Path temporary = Files.createTempFile(
+                    directory,
+                    ".new-",
+                    ".tmp",
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
+            try {
+                Files.writeString(temporary, text, UTF_8);
+                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+            written.add(file);
+        } catch (IOException e) {
+            throw new DevCertsException("Cannot write " + file + " (" + e + ")", e);
+        }
+    }
+}

@@ -1,0 +1,279 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.ClusterWatch;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Health;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeSession;
+import io.rollcall.client.Stats;
+import io.rollcall.client.WatchListener;
+import io.rollcall.net.BadAddressException;
+import io.rollcall.net.HostPort;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Implements the checks that the {@code doctor} command runs against one gateway. The checks follow the steps of a real
+ * call: loading the credentials, resolving the host, connecting, and authenticating.
+ */
+final class Diagnostics implements AutoCloseable {
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    private static final int SNAPSHOT_TIMEOUT_SECONDS = 10;
+    /** The clock skew that the gateway tolerates when it validates a token. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
+
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
+
+    private final HostPort target;
+    private final Path directory;
+    private final GatewayClient client;
+
+    /** @param client a client that connects only to {@code target}. Closing this object closes the client. */
+    Diagnostics(String target, Path directory, GatewayClient client) {
+        try {
+            this.target = HostPort.parse(target, 8090);
+        } catch (BadAddressException e) {
+            throw new IllegalArgumentException("target: " + e.getMessage(), e);
+        }
+        this.directory = directory;
+        this.client = client;
+    }
+
+    interface Step {
+        Finding check();
+    }
+
+    /**
+     * The result of a check.
+     *
+     * @param isFatal whether the remaining checks cannot succeed and should be skipped
+     */
+    record Finding(String step, boolean isOk, String message, boolean isFatal) {
+        static Finding ok(String step, String message) {
+            return new Finding(step, true, message, false);
+        }
+
+        static Finding failure(String step, String message) {
+            return new Finding(step, false, message, true);
+        }
+
+        /** Creates a finding for a problem that should be fixed but does not yet cause calls to fail. */
+        static Finding warning(String step, String message) {
+            return new Finding(step, false, message, false);
+        }
+    }
+
+    List<Step> steps(boolean shouldRegister) {
+        List<Step> steps = new ArrayList<>(List.of(
+                this::files, this::certificate, this::token, this::dns, this::connection, this::tls, this::permission));
+        if (shouldRegister) {
+            steps.add(this::registration);
+        }
+        return steps;
+    }
+
+    private Finding files() {
+        return Finding.ok(
+                "files",
+                "loaded the certificate, key, CA bundle and token from " + directory + " for "
+                        + (client.nodeId().isPresent()
+                                ? "node " + client.nodeId().getAsInt()
+                                : "an operator")
+                        + " in namespace " + client.namespace());
+    }
+
+    private Finding certificate() {
+        Path file = directory.resolve("cert.pem");
+        Instant now = Instant.now();
+        X509Certificate certificate;
+        try (InputStream in = Files.newInputStream(file)) {
+            certificate =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+        } catch (IOException | CertificateException e) {
+            return Finding.failure("certificate", "cannot read " + file + ": " + e.getMessage());
+        }
+        Instant expiresAt = certificate.getNotAfter().toInstant();
+        if (now.isAfter(expiresAt)) {
+            return Finding.failure(
+                    "certificate", file + " expired at " + expiresAt + "; replace it with a new certificate");
+        }
+        if (now.isBefore(certificate.getNotBefore().toInstant())) {
+            return Finding.failure(
+                    "certificate",
+                    file + " is not valid until " + certificate.getNotBefore().toInstant()
+                            + "; check this machine's clock");
+        }
+        Duration remaining = Duration.between(now, expiresAt);
+        return remaining.compareTo(EXPIRY_WARNING) < 0
+                ? Finding.warning("certificate", file + " expires in " + Formats.duration(remaining) + "; renew it")
+                : Finding.ok("certificate", "valid for another " + Formats.duration(remaining));
+    }
+
+    private Finding token() {
+        Path file = directory.resolve("token.jwt");
+        JsonNode claims;
+        try {
+            String[] parts =
+                    Files.readString(file, StandardCharsets.US_ASCII).strip().split("\\.", -1);
+            claims =
+                    JsonMapper.builder().build().readTree(Base64.getUrlDecoder().decode(parts[1]));
+        } catch (JacksonException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+            return Finding.failure("token", file + " does not contain a JWT (expected: three parts separated by dots)");
+        } catch (IOException e) {
+            return Finding.failure("token", "cannot read " + file + ": " + e.getMessage());
+        }
+        Instant expiresAt = Instant.ofEpochSecond(claims.path("exp").asLong());
+        Duration remaining = Duration.between(Instant.now(), expiresAt);
+        if (remaining.plus(MAX_CLOCK_SKEW).isNegative()) {
+            return Finding.failure("token", file + " expired at " + expiresAt + "; replace it with a new token");
+        }
+        return Finding.ok(
+                "token",
+                "subject " + claims.path("sub").asText() + ", valid for another " + Formats.duration(remaining));
+    }
+
+    private Finding dns() {
+        try {
+            return Finding.ok(
+                    "DNS",
+                    target.host() + " resolves to "
+                            + Stream.of(InetAddress.getAllByName(target.host()))
+                                    .map(InetAddress::getHostAddress)
+                                    .collect(Collectors.joining(", ")));
+        } catch (UnknownHostException e) {
+            return Finding.failure(
+                    "DNS", target.host() + " cannot be resolved; check the host name and this machine's DNS settings");
+        }
+    }
+
+    private Finding connection() {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(target.host(), target.port()), CONNECT_TIMEOUT_MILLIS);
+            return Finding.ok("connection", target + " accepts connections");
+        } catch (IOException e) {
+            return Finding.failure(
+                    "connection",
+                    target + ": " + e.getMessage()
+                            + "; check that the gateway is running, listens on this address (--host)"
+                            + " and is not blocked by a firewall");
+        }
+    }
+
+    private Finding tls() {
+        Instant before = Instant.now();
+        Health health;
+        try {
+            health = client.health();
+        } catch (GatewayException e) {
+            return Finding.failure("TLS", String.valueOf(e.getMessage()));
+        }
+        Duration roundTrip = Duration.between(before, Instant.now());
+        Duration skew = Duration.between(before.plus(roundTrip.dividedBy(2)), health.time())
+                .abs();
+        String message = "connected with mutual TLS and HTTP/2; the gateway (version " + health.version() + ") is "
+                + health.status() + "; its clock differs from this machine's by " + skew.toMillis() + " ms";
+        return skew.compareTo(MAX_CLOCK_SKEW) > 0
+                ? Finding.warning(
+                        "TLS",
+                        message + "; synchronize the clocks, because token validation allows a difference of only "
+                                + MAX_CLOCK_SKEW.toSeconds() + " s")
+                : Finding.ok("TLS", message);
+    }
+
+    private Finding permission() {
+        try {
+            Stats stats = client.stats();
+            return Finding.ok(
+                    "permission",
+                    "the token was accepted; the namespace has " + stats.active() + " active nodes, and "
+                            + (stats.leaderId() == 0
+                                    ? "there is no leader"
+                                    : "node " + stats.leaderId() + " is the leader"));
+        } catch (GatewayException e) {
+            return Finding.failure("permission", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Finding registration() {
+        if (client.nodeId().isEmpty()) {
+            return Finding.failure(
+                    "registration", "operator credentials cannot register a node; use a node's credentials");
+        }
+        int nodeId = client.nodeId().getAsInt();
+        try {
+            if (client.nodes().find(nodeId).isPresent()) {
+                return Finding.failure(
+                        "registration",
+                        "node " + nodeId + " is running, and a test registration would replace its session;"
+                                + " stop the node or omit --register");
+            }
+            if (!isBootstrapped()) {
+                return Finding.failure(
+                        "registration",
+                        "not tested because the cluster is not bootstrapped yet, so the test"
+                                + " node could become the bootstrap node; start the real node instead");
+            }
+            try (NodeSession session = client.register(NodeDescription.of("127.0.0.1", 1))) {
+                return Finding.ok(
+                        "registration",
+                        "as a test, node " + nodeId + " was registered in epoch " + session.epoch()
+                                + " and then removed");
+            }
+        } catch (GatewayException e) {
+            return Finding.failure("registration", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Returns whether the cluster's bootstrap has been confirmed. Until then, it is unsafe to register a test node: the
+     * gateway could choose the test node as the bootstrap node, or could treat the test node's registration as
+     * confirmation of the bootstrap.
+     */
+    private boolean isBootstrapped() {
+        CompletableFuture<ClusterView> snapshot = new CompletableFuture<>();
+        WatchListener listener = new WatchListener() {
+            @Override
+            public void snapshot(ClusterView view) {
+                snapshot.complete(view);
+            }
+        };
+        ClusterWatch watch = client.watch(listener);
+        try {
+            return snapshot.orTimeout(SNAPSHOT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .join()
+                    .bootstrap()
+                    .confirmed();
+        } finally {
+            watch.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

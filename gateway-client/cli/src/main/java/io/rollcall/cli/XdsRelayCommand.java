@@ -1,0 +1,82 @@
+package io.rollcall.cli;
+
+import io.rollcall.client.GatewayClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Runs a proxy for local xDS clients that cannot present a certificate or a token. */
+@Command(
+        name = "relay",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Proxies xDS between local clients and the gateway until interrupted.",
+            "Clients connect in plaintext. The relay authenticates with the certificate and token in --credentials,"
+                    + " and reloads them when they change.",
+            "Run 'rollcall xds bootstrap' to generate the clients' bootstrap file."
+        })
+final class XdsRelayCommand implements Callable<Integer>, AdsRelay.Listener {
+    @Mixin
+    private GatewayOptions gateway = new GatewayOptions();
+
+    @Mixin
+    private Output output = new Output();
+
+    @ArgGroup(multiplicity = "1")
+    private RelayAddress address = new RelayAddress();
+
+    /**
+     * The description of the most recent stream failure, or an empty string if the gateway has responded since that
+     * failure. During an outage, every client's stream fails. To avoid repetition, the command prints a failure only if
+     * its description differs from this value.
+     */
+    private final AtomicReference<String> lastFailure = new AtomicReference<>("");
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ShutdownLatch shutdown = new ShutdownLatch();
+        try (GatewayClient client = gateway.open();
+                AdsRelay relay = listen(client)) {
+            String listenAddress = address.port == null ? address.uri() : RelayAddress.LOOPBACK + ":" + relay.port();
+            printEvent("listening", "xDS relay listening on " + listenAddress + "; press Ctrl-C to stop");
+            shutdown.await(relay::close);
+        }
+        return ExitCode.OK;
+    }
+
+    private AdsRelay listen(GatewayClient client) {
+        Path socket = address.socket;
+        Integer port = address.port;
+        try {
+            return socket != null
+                    ? AdsRelay.atSocket(socket, client.channel(), this)
+                    : AdsRelay.atPort(port == null ? 0 : port, client.channel(), this);
+        } catch (IOException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IllegalStateException("cannot listen on " + address.uri() + ": " + cause.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void onResponse() {
+        if (!lastFailure.getAndSet("").isEmpty()) {
+            printEvent("recovered", "reconnected to the gateway");
+        }
+    }
+
+    @Override
+    public void onFailure(String reason) {
+        if (!reason.equals(lastFailure.getAndSet(reason))) {
+            printEvent("outage", "xDS stream failed (clients keep their last known endpoints): " + reason);
+        }
+    }
+
+    private void printEvent(String event, String text) {
+        output.print(Map.of("event", event, "message", text), text);
+    }
+}

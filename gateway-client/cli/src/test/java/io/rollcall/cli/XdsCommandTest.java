@@ -1,0 +1,36 @@
+package io.rollcall.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The gateway's xDS server excludes some nodes from the list that it publishes. Checks that {@code rollcall xds}
+ * reports the same nodes as excluded, for the same reasons.
+ */
+class XdsCommandTest {
+    private static Node node(int id, String host, NodeStatus status) {
+        return new Node(id, host, 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH);
+    }
+
+    /**
+     * Only one node per address is published. If an active node and a suspected node share an address, the suspected
+     * node must be excluded.
+     */
+    @Test
+    void nodesWithAHostNameOrADuplicateAddress_areExcluded() {
+        Node suspected = node(1, "10.0.0.1", NodeStatus.SUSPECTED);
+        Node duplicate = node(2, "10.0.0.1", NodeStatus.ACTIVE);
+        Node named = node(3, "node-3.example", NodeStatus.ACTIVE);
+        Node other = node(4, "fd00::4", NodeStatus.SUSPECTED);
+        assertThat(XdsCommand.findExcluded(List.of(suspected, duplicate, named, other)))
+                .containsOnly(
+                        Map.entry(suspected, "has the same address as node 2"),
+                        Map.entry(named, "registered without an IP address"));
+    }
+}

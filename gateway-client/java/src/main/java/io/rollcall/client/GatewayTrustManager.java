@@ -1,0 +1,173 @@
+package io.rollcall.client;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.PKIXReason;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the gateway's certificate with the JDK's trust manager. If the certificate is untrusted, the exception
+ * carries the certificate's issuer. If the certificate has expired, the exception carries the expiry time. The client
+ * uses these details in its error message.
+ */
+final class GatewayTrustManager extends X509ExtendedTrustManager {
+    private final X509ExtendedTrustManager delegate;
+
+    private GatewayTrustManager(X509ExtendedTrustManager delegate) {
+        this.delegate = delegate;
+    }
+
+    /** Thrown when the gateway's certificate does not chain to a trusted CA. */
+    static final class UntrustedException extends CertificateException {
+        private static final long serialVersionUID = 1;
+
+        private final String issuer;
+
+        private UntrustedException(String issuer, CertificateException cause) {
+            super(cause.getMessage(), cause);
+            this.issuer = issuer;
+        }
+
+        String issuer() {
+            return issuer;
+        }
+    }
+
+    /** Thrown when the gateway's certificate has expired. */
+    static final class ExpiredException extends CertificateException {
+        private static final long serialVersionUID = 1;
+
+        private final Instant expiresAt;
+
+        private ExpiredException(Instant expiresAt, CertificateException cause) {
+            super(cause.getMessage(), cause);
+            this.expiresAt = expiresAt;
+        }
+
+        Instant expiresAt() {
+            return expiresAt;
+        }
+    }
+
+    /** @throws CredentialsException if the JDK cannot use the CA certificates */
+    static GatewayTrustManager of(List<X509Certificate> caCertificates) {
+        try {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (int i = 0; i < caCertificates.size(); i++) {
+                trusted.setCertificateEntry("ca-" + i, caCertificates.get(i));
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(trusted);
+            for (TrustManager manager : factory.getTrustManagers()) {
+                if (manager instanceof X509ExtendedTrustManager delegate) {
+                    return new GatewayTrustManager(delegate);
+                }
+            }
+            throw new CredentialsException("this JDK provides no PKIX trust manager");
+        } catch (GeneralSecurityException | IOException e) {
+            throw new CredentialsException("cannot use the gateway's CA certificates: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        try {
+            delegate.checkServerTrusted(chain, authType, engine);
+        } catch (CertificateException e) {
+            throw withDetails(chain, e);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        try {
+            delegate.checkServerTrusted(chain, authType, socket);
+        } catch (CertificateException e) {
+            throw withDetails(chain, e);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        try {
+            delegate.checkServerTrusted(chain, authType);
+        } catch (CertificateException e) {
+            throw withDetails(chain, e);
+        }
+    }
+
+    private static CertificateException withDetails(X509Certificate[] chain, CertificateException failure) {
+        if (chain.length > 0 && Instant.now().isAfter(chain[0].getNotAfter().toInstant())) {
+            return new ExpiredException(chain[0].getNotAfter().toInstant(), failure);
+        }
+        return isUntrusted(failure.getCause()) && chain.length > 0
+                ? new UntrustedException(
+                        commonName(
+                                chain[chain.length - 1].getIssuerX500Principal().getName()),
+                        failure)
+                : failure;
+    }
+
+    /**
+     * Returns whether validation failed because the certificate does not chain to a trusted CA. The JDK normally
+     * reports this with CertPathBuilderException, but uses CertPathValidatorException if the gateway included its CA
+     * certificate in the chain.
+     */
+    private static boolean isUntrusted(@Nullable Throwable cause) {
+        return cause instanceof CertPathBuilderException
+                || (cause instanceof CertPathValidatorException e && e.getReason() == PKIXReason.NO_TRUST_ANCHOR);
+    }
+
+    private static String commonName(String distinguishedName) {
+        try {
+            for (Rdn part : new LdapName(distinguishedName).getRdns()) {
+                if (part.getType().equalsIgnoreCase("CN")) {
+                    return part.getValue().toString();
+                }
+            }
+        } catch (InvalidNameException e) {
+            return distinguishedName;
+        }
+        return distinguishedName;
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        delegate.checkClientTrusted(chain, authType, engine);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        delegate.checkClientTrusted(chain, authType, socket);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        delegate.checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return delegate.getAcceptedIssuers();
+    }
+}

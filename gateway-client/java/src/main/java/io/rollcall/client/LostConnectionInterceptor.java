@@ -1,0 +1,46 @@
+package io.rollcall.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+
+/**
+ * Reports every lost connection as UNAVAILABLE, which is the status that makes the client retry at the next address.
+ * Without this interceptor, grpc-netty 1.83 reports UNKNOWN ("channel closed") if the connection breaks while a request
+ * is being written.
+ */
+final class LostConnectionInterceptor implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                super.start(
+                        new SimpleForwardingClientCallListener<>(listener) {
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                super.onClose(corrected(status), trailers);
+                            }
+                        },
+                        headers);
+            }
+        };
+    }
+
+    /**
+     * Maps an UNKNOWN status that was caused by an IOException to UNAVAILABLE. This never affects a status that the
+     * gateway sent, because only locally generated statuses have a cause.
+     */
+    private static Status corrected(Status status) {
+        return status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof IOException
+                ? Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(status.getCause())
+                : status;
+    }
+}

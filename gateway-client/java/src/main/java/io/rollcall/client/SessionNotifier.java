@@ -1,0 +1,110 @@
+package io.rollcall.client;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers events to a session's listener. This class reports each outage only once, and catches any exception that the
+ * listener throws. Must be used by one thread at a time.
+ */
+final class SessionNotifier {
+
+    private static final Logger log = LoggerFactory.getLogger(SessionNotifier.class);
+
+    private final int nodeId;
+    private final SessionListener listener;
+    /**
+     * The error code and reason of the current outage, as last reported to the listener. Used to suppress duplicate
+     * reports. Null if there is no outage.
+     */
+    private @Nullable String reportedOutage;
+
+    private volatile @Nullable Instant outageStart;
+    private final Set<Validity> warned = new HashSet<>();
+
+    SessionNotifier(int nodeId, SessionListener listener) {
+        this.nodeId = nodeId;
+        this.listener = listener;
+    }
+
+    void registered(Registration registration) {
+        log.info(
+                "Node {} registered with the gateway (cluster epoch: {}, chosen as bootstrap node: {})",
+                nodeId,
+                registration.epoch(),
+                registration.bootstrap());
+        invokeListener(() -> listener.registered(registration));
+        if (registration.bootstrap()) {
+            invokeListener(() -> listener.becameBootstrap(registration));
+        }
+    }
+
+    void heartbeatLost(GatewayException cause) {
+        invokeListener(() -> listener.heartbeatLost(cause));
+    }
+
+    /** Warns about credentials that will expire soon, once per credential. */
+    void warnIfExpiring(List<Validity> credentials) {
+        Instant now = Instant.now();
+        for (Validity credential : credentials) {
+            if (credential.expiresSoon(now) && warned.add(credential)) {
+                log.warn("{} expires at {} and has not been renewed yet", credential.file(), credential.expiresAt());
+                invokeListener(() -> listener.credentialsExpireSoon(credential.file(), credential.expiresAt()));
+            }
+        }
+        warned.retainAll(credentials);
+    }
+
+    /** Records a response from the gateway, and reports recovery if there was an outage. */
+    void recordResponse() {
+        if (reportedOutage != null) {
+            reportedOutage = null;
+            outageStart = null;
+            invokeListener(listener::recovered);
+        }
+    }
+
+    /**
+     * Returns the time at which the current outage began, or empty if there is no outage. May be called from any
+     * thread.
+     */
+    Optional<Instant> outageStart() {
+        return Optional.ofNullable(outageStart);
+    }
+
+    /** Records a failed or refused call, and reports an outage unless the same error has already been reported. */
+    void recordFailure(GatewayException e) {
+        String outageKey = e.code() + e.reason().orElse("") + (e.isTransient() ? "" : e.getMessage());
+        if (reportedOutage == null) {
+            outageStart = Instant.now();
+        }
+        if (!outageKey.equals(reportedOutage)) {
+            reportedOutage = outageKey;
+            log.warn("A call from node {} to the gateway failed; retrying: {}", nodeId, e.getMessage());
+            invokeListener(() -> listener.outage(e));
+        }
+    }
+
+    /**
+     * Notifies the listener that the session ended because the node was replaced or removed. Not called when the
+     * application closes the session.
+     */
+    void sessionEnded(SessionState finalState) {
+        log.warn("The session of node {} has ended with state {}", nodeId, finalState);
+        invokeListener(finalState == SessionState.REPLACED ? listener::replaced : listener::removed);
+    }
+
+    private void invokeListener(Runnable callback) {
+        try {
+            callback.run();
+        } catch (RuntimeException e) {
+            log.warn("The session listener of node {} threw an exception; the session continues", nodeId, e);
+        }
+    }
+}

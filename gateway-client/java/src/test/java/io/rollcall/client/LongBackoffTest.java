@@ -1,0 +1,46 @@
+package io.rollcall.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the long backoff, which the client uses after a failure that retrying alone cannot fix, such as a refused
+ * token.
+ */
+class LongBackoffTest {
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final AtomicInteger attempts = new AtomicInteger();
+    private List<String> stamps = List.of("first");
+    private final LongBackoff backoff = new LongBackoff(scheduler, new Random(1), () -> stamps);
+
+    @Test
+    void delay_isBetweenFourAndSixMinutes() {
+        for (int i = 1; i <= 20; i++) {
+            long start = scheduler.nanoTime();
+            backoff.schedule(stamps, attempts::incrementAndGet);
+            while (attempts.get() < i) {
+                scheduler.runNext();
+            }
+            assertThat(Duration.ofNanos(scheduler.nanoTime() - start))
+                    .isBetween(Duration.ofMinutes(4), Duration.ofMinutes(6));
+        }
+    }
+
+    @Test
+    void delay_isCutShort_whenAFileChanges() {
+        backoff.schedule(stamps, attempts::incrementAndGet);
+        for (int i = 0; i < 10; i++) {
+            scheduler.runNext();
+        }
+        assertThat(attempts).hasValue(0);
+        stamps = List.of("second");
+        scheduler.runNext();
+        assertThat(attempts).hasValue(1);
+        assertThat(Duration.ofNanos(scheduler.nanoTime())).isLessThan(Duration.ofSeconds(15));
+    }
+}

@@ -1,0 +1,57 @@
+package io.rollcall.client;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A session listener that records its callbacks as strings. */
+final class RecordingSessionListener implements SessionListener {
+
+    final List<String> callbacks = new CopyOnWriteArrayList<>();
+    /** The epochs in which this node was chosen as the bootstrap node. */
+    final List<Long> bootstrapEpochs = new CopyOnWriteArrayList<>();
+
+    final AtomicInteger lostHeartbeats = new AtomicInteger();
+
+    @Override
+    public void registered(Registration registration) {
+        callbacks.add("registered");
+    }
+
+    @Override
+    public void becameBootstrap(Registration registration) {
+        bootstrapEpochs.add(registration.epoch());
+    }
+
+    @Override
+    public void heartbeatLost(GatewayException cause) {
+        lostHeartbeats.incrementAndGet();
+    }
+
+    @Override
+    public void credentialsExpireSoon(Path file, Instant expiresAt) {
+        callbacks.add(file.getFileName() + " expires soon");
+    }
+
+    @Override
+    public void outage(GatewayException cause) {
+        callbacks.add("outage " + cause.code());
+    }
+
+    @Override
+    public void recovered() {
+        callbacks.add("recovered");
+    }
+
+    @Override
+    public void replaced() {
+        callbacks.add("replaced");
+    }
+
+    @Override
+    public void removed() {
+        callbacks.add("removed");
+    }
+}

@@ -1,0 +1,12 @@
+"""An adapter that implements the legacy Python client's interface by calling :class:`rollcall.GatewayClient`.
+
+To migrate an existing node, change its import and supply credentials, with the argument ``credentials=DIR`` or the
+environment variable ``ROLLCALL_CREDENTIALS``. Method names, arguments and return values follow the legacy client. A
+failed request returns None or False instead of raising, except in :meth:`GRPCGatewayClient.discover_cluster`.
+``python -m rollcall.legacy`` provides the legacy command line.
+"""
+
+from ._client import GRPCGatewayClient
+from ._discovery import GatewayDiscoveryInterface, GRPCGatewayDiscoveryMixin
+
+__all__ = ["GRPCGatewayClient", "GRPCGatewayDiscoveryMixin", "GatewayDiscoveryInterface"]

@@ -1,0 +1,45 @@
+"""The legacy client's command line. Registers a node, prints the cluster's state, and runs until Ctrl-C."""
+
+import argparse
+import logging
+import signal
+import sys
+import threading
+
+from ._client import FAILURES, GRPCGatewayClient
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="python -m rollcall.legacy", description=__doc__)
+    parser.add_argument("--gateway-host", default="localhost")
+    parser.add_argument("--gateway-port", type=int, default=8090)
+    parser.add_argument("--node-id", type=int, required=True, help="the node id, which must match the certificate")
+    parser.add_argument("--ip", default="127.0.0.1", help="the address at which other nodes can reach this node")
+    parser.add_argument("--port", type=int, default=5000)
+    parser.add_argument("--log-level", default="INFO", choices=["DEBUG", "INFO", "WARNING", "ERROR"])
+    parser.add_argument("--credentials", help="the credentials directory (default: $ROLLCALL_CREDENTIALS)")
+    options = parser.parse_args()
+    logging.basicConfig(level=options.log_level)
+
+    stopped = threading.Event()
+    for signal_number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(signal_number, lambda *_: stopped.set())
+    client = GRPCGatewayClient(options.gateway_host, options.gateway_port, credentials=options.credentials)
+    try:
+        is_bootstrap, nodes, leader, _ = client.discover_cluster(
+            options.node_id, options.ip, options.port, ["raft", "gossip", "test"]
+        )
+    except FAILURES as e:
+        print(f"node {options.node_id} could not register: {e}", file=sys.stderr)
+        return 1
+    print("bootstrap:", is_bootstrap)
+    print("members:", *(f"{node['node_id']} at {node['ip_address']}:{node['port']}" for node in nodes.values()))
+    print("leader:", leader and leader["node_id"])
+    print("statistics:", client.get_stats(), flush=True)
+    stopped.wait()
+    client.shutdown()
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

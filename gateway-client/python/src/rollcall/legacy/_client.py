@@ -1,0 +1,313 @@
+"""Implements the legacy client class on top of :class:`rollcall.GatewayClient`."""
+
+import functools
+import logging
+import os
+import threading
+import time
+from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
+
+from .._errors import CredentialsError, GatewayError
+from .._model import Node, Registration
+from .._session import NodeSession, SessionListener
+from ..client import GatewayClient
+from ..v1 import gateway_pb2 as pb
+
+_log = logging.getLogger("rollcall.legacy")
+_CREDENTIALS = "ROLLCALL_CREDENTIALS"
+_INTERVAL_BEFORE_REGISTRATION = 30.0
+_MAX_BACKOFF = 10.0
+
+T = TypeVar("T")
+FAILURES = (GatewayError, CredentialsError, ValueError)
+
+
+class GRPCGatewayClient:
+    """A client with the legacy interface. The constructor neither connects nor reads any file.
+
+    After a successful registration, a background thread sends heartbeats. The thread keeps retrying during a gateway
+    outage, and registers the node again if the gateway has no record of the node.
+    """
+
+    def __init__(
+        self,
+        gateway_host: str,
+        gateway_port: int,
+        timeout: float = 10.0,
+        max_retry_attempts: int = 3,
+        credentials: Optional[str] = None,
+    ) -> None:
+        self.gateway_host = gateway_host
+        self.gateway_port = gateway_port
+        self.gateway_address = f"{gateway_host}:{gateway_port}"
+        self.timeout = timeout
+        self.max_retry_attempts = max_retry_attempts
+        self.node_id: Optional[int] = None
+        self.is_registered = False
+        self.heartbeat_running = False
+        self.on_registration_success: Optional[Callable[[Any], None]] = None
+        self.on_registration_failure: Optional[Callable[[str], None]] = None
+        self.on_heartbeat_failure: Optional[Callable[[str], None]] = None
+        self.on_connection_lost: Optional[Callable[[Exception], None]] = None
+        self._credentials = credentials
+        self._lock = threading.Lock()
+        self._client: Optional[GatewayClient] = None
+        self._session: Optional[NodeSession] = None
+        self._interval: Optional[float] = None
+
+    @property
+    def last_heartbeat(self) -> float:
+        """The Unix time of the gateway's last response to this node's session, or 0 before the first response."""
+        return 0.0 if self._session is None else self._session.last_response_at
+
+    @property
+    def heartbeat_interval(self) -> float:
+        """The interval between heartbeats, in seconds.
+
+        Defaults to the interval that the gateway specifies. A shorter value can be set; a longer value has no effect.
+        """
+        if self._interval is not None:
+            return self._interval
+        return _INTERVAL_BEFORE_REGISTRATION if self._session is None else self._session.heartbeat_interval
+
+    @heartbeat_interval.setter
+    def heartbeat_interval(self, seconds: float) -> None:
+        self._interval = seconds
+        if self._session is not None:
+            self._session.heartbeat_interval = seconds
+
+    def _get_client(self) -> GatewayClient:
+        with self._lock:
+            if self._client is None:
+                directory = self._credentials or os.environ.get(_CREDENTIALS)
+                if not directory:
+                    raise CredentialsError(
+                        f"no credentials were given; pass credentials=DIR or set {_CREDENTIALS} to a directory with"
+                        " cert.pem, key.pem, ca.pem and token.jwt"
+                    )
+                host = f"[{self.gateway_host}]" if ":" in self.gateway_host else self.gateway_host
+                self._client = GatewayClient(f"{host}:{self.gateway_port}", directory, timeout=self.timeout)
+            return self._client
+
+    def _with_retries(self, operation: str, call: Callable[[], T]) -> T:
+        """Runs ``call``, retrying transient failures with exponential backoff. Raises the last error on giving up."""
+        delay = 1.0
+        attempt = 1
+        while True:
+            try:
+                return call()
+            except FAILURES as e:
+                is_last = attempt >= self.max_retry_attempts or not getattr(e, "is_transient", False)
+                _log.warning("%s failed%s: %s", operation, "" if is_last else "; retrying", e)
+                if is_last:
+                    if self.on_connection_lost is not None:
+                        self.on_connection_lost(e)
+                    raise
+            time.sleep(delay)
+            delay = min(_MAX_BACKOFF, delay * 2)
+            attempt += 1
+
+    def _call_or_none(self, operation: str, call: Callable[[], T]) -> Optional[T]:
+        try:
+            return self._with_retries(operation, call)
+        except FAILURES:
+            return None  # The failure has already been logged and passed to on_connection_lost.
+
+    def health_check(self) -> Optional[Dict[str, Any]]:
+        health = self._call_or_none("The health check", lambda: self._get_client().health())
+        if health is None:
+            return None
+        return {"status": health.status, "timestamp": health.timestamp.timestamp(), "version": health.version}
+
+    def register_node(
+        self,
+        node_id: int,
+        ip_address: str,
+        port: int,
+        capabilities: List[str],
+        metadata: Optional[Dict[str, str]] = None,
+    ) -> Optional[Dict[str, Any]]:
+        try:
+            return self._register(node_id, ip_address, port, capabilities, metadata or {})
+        except FAILURES:
+            return None  # The failure has already been logged and passed to the callbacks.
+
+    def discover_cluster(
+        self,
+        node_id: int,
+        ip_address: str,
+        port: int,
+        capabilities: List[str],
+        metadata: Optional[Dict[str, str]] = None,
+    ) -> Tuple[bool, Dict[int, Dict[str, Any]], Optional[Dict[str, Any]], int]:
+        """Registers the node, and returns ``(is_bootstrap, other nodes by id, leader, registry_version)``.
+
+        Raises GatewayError, CredentialsError or ValueError if the registration fails.
+        """
+        result = self._register(node_id, ip_address, port, capabilities, metadata or {})
+        nodes = {node["node_id"]: node for node in result["nodes"]}
+        return result["is_bootstrap"], nodes, result["leader"], result["registry_version"]
+
+    def _register(
+        self, node_id: int, ip_address: str, port: int, capabilities: List[str], metadata: Dict[str, str]
+    ) -> Dict[str, Any]:
+        try:
+            registration = self._with_retries(
+                "The registration",
+                lambda: self._register_or_update(node_id, (ip_address, port), capabilities, metadata),
+            )
+        except FAILURES as e:
+            if self.on_registration_failure is not None:
+                self.on_registration_failure(str(e))
+            raise
+        self.node_id = node_id
+        self.is_registered = True
+        self.heartbeat_running = True
+        result: Dict[str, Any] = {
+            "status": "registered" if registration.is_new else "updated",
+            "node_id": registration.node_id,
+            "is_bootstrap": registration.is_bootstrap,
+            "registry_version": _version(registration.revision.number),
+            "message": registration.message,
+            "nodes": [_node(node) for node in registration.members],
+            "leader": _node_or_none(registration.leader),
+        }
+        if self.on_registration_success is not None:
+            # The keys of `result` match the field names of RegisterNodeResponse, so they can be keyword arguments.
+            self.on_registration_success(pb.RegisterNodeResponse(**result))
+        return result
+
+    def _register_or_update(
+        self, node_id: int, address: Tuple[str, int], capabilities: List[str], metadata: Dict[str, str]
+    ) -> Registration:
+        client = self._get_client()
+        if client.node_id != node_id:
+            raise ValueError(f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate)")
+        if self._session is not None and not self._session.state.is_terminal:
+            return self._session.update(address, capabilities, metadata)
+        session = client.register(*address, capabilities, metadata, listener=_LegacyListener(self), timeout=0)
+        if self._interval is not None:
+            session.heartbeat_interval = self._interval
+        self._session = session
+        return session.registration
+
+    def get_nodes(self, exclude_self: bool = True) -> Optional[List[Dict[str, Any]]]:
+        nodes = self._call_or_none("Listing the nodes", lambda: self._get_client().nodes())
+        if nodes is None:
+            return None
+        return [_node(node) for node in nodes if not (exclude_self and node.id == self.node_id)]
+
+    def get_leader(self) -> Optional[Dict[str, Any]]:
+        leadership = self._call_or_none("Getting the leader", lambda: self._get_client().leader())
+        return None if leadership is None else _node_or_none(leadership.leader)
+
+    def update_leader(self, leader_id: int) -> bool:
+        session = self._session
+        if session is None:
+            _log.warning("Cannot report the leader, because this node is not registered")
+            return False
+        report = self._call_or_none("Reporting the leader", functools.partial(session.report_leader, leader_id))
+        return report is not None and report.accepted
+
+    def heartbeat(self) -> Optional[Dict[str, Any]]:
+        session = self._session
+        if session is None or not self.is_registered:
+            return None
+        try:
+            acknowledged = session.heartbeat()
+        except FAILURES as e:
+            _log.warning("The heartbeat failed: %s", e)
+            if self.on_heartbeat_failure is not None:
+                self.on_heartbeat_failure(str(e))
+            return None
+        return {
+            "status": "acknowledged" if acknowledged else "not_found",
+            "registry_version": _version(session.latest_revision.number),
+        }
+
+    def remove_node(self, node_id: int) -> bool:
+        if self.is_registered and node_id == self.node_id:
+            # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
+            self.stop_heartbeat()
+            self.is_registered = False
+        return bool(self._call_or_none("Removing the node", lambda: self._get_client().remove(node_id)))
+
+    def get_stats(self) -> Optional[Dict[str, Any]]:
+        stats = self._call_or_none("Getting the statistics", lambda: self._get_client().stats())
+        if stats is None:
+            return None
+        return {
+            "total_nodes": stats.total_nodes,
+            "active_nodes": stats.active_nodes,
+            "leader_id": stats.leader_id or None,
+            "registry_version": _version(stats.revision.number),
+            "bootstrap_initiated": stats.bootstrap_initiated,
+            "uptime": stats.uptime,
+        }
+
+    def is_gateway_available(self) -> bool:
+        try:
+            return self._get_client().health().status == "healthy"
+        except FAILURES:
+            return False
+
+    def stop_heartbeat(self) -> None:
+        """Stops the automatic heartbeats. The node's lease then expires unless :meth:`heartbeat` renews it."""
+        self.heartbeat_running = False
+        if self._session is not None:
+            self._session.close(remove=False)
+
+    def shutdown(self) -> None:
+        """Stops the heartbeats and closes the connection. The node stays registered until its lease expires."""
+        self.stop_heartbeat()
+        self.is_registered = False
+        with self._lock:
+            client, self._client = self._client, None
+        if client is not None:
+            client.close()
+
+
+class _LegacyListener(SessionListener):
+    """Translates session events into the legacy client's attributes and callbacks."""
+
+    def __init__(self, owner: GRPCGatewayClient) -> None:
+        self._owner = owner
+
+    def connection_lost(self, cause: Exception) -> None:
+        if self._owner.on_heartbeat_failure is not None:
+            self._owner.on_heartbeat_failure(str(cause))
+        if self._owner.on_connection_lost is not None:
+            self._owner.on_connection_lost(cause)
+
+    def replaced(self) -> None:
+        self._on_session_end("another process registered as this node")
+
+    def removed(self) -> None:
+        self._on_session_end("this node was removed from the gateway's registry")
+
+    def _on_session_end(self, cause: str) -> None:
+        self._owner.is_registered = False
+        self._owner.heartbeat_running = False
+        if self._owner.on_heartbeat_failure is not None:
+            self._owner.on_heartbeat_failure(cause)
+
+
+def _node(node: Node) -> Dict[str, Any]:
+    return {
+        "node_id": node.id,
+        "ip_address": node.host,
+        "port": node.port,
+        "capabilities": list(node.capabilities),
+        "status": node.status,
+        "last_seen": node.last_seen.timestamp(),
+        "join_timestamp": node.joined_at.timestamp(),
+        "metadata": dict(node.metadata),
+    }
+
+
+def _node_or_none(node: Optional[Node]) -> Optional[Dict[str, Any]]:
+    return None if node is None else _node(node)
+
+
+def _version(revision: int) -> int:
+    return min(revision, 2**31 - 1)  # registry_version is an int32 in the legacy protocol.

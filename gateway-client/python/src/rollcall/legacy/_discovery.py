@@ -1,0 +1,111 @@
+"""The legacy client's mixin, which adds gateway discovery to a node class."""
+
+from typing import Any, Callable, Dict, List, Optional
+
+from ._client import FAILURES, GRPCGatewayClient
+
+
+class GatewayDiscoveryInterface:
+    """The methods that :class:`GRPCGatewayDiscoveryMixin` adds to a node class."""
+
+    def initialize_gateway_discovery(self, *args: Any, **kwargs: Any) -> bool:
+        raise NotImplementedError
+
+    def register_with_gateway(self, *args: Any, **kwargs: Any) -> bool:
+        raise NotImplementedError
+
+    def get_cluster_nodes(self) -> List[Dict[str, Any]]:
+        raise NotImplementedError
+
+    def get_cluster_leader(self) -> Optional[Dict[str, Any]]:
+        raise NotImplementedError
+
+    def is_bootstrap_node(self) -> bool:
+        raise NotImplementedError
+
+    def update_gateway_leader(self, leader_id: int) -> bool:
+        raise NotImplementedError
+
+    def get_discovery_info(self) -> Dict[str, Any]:
+        raise NotImplementedError
+
+    def shutdown_gateway_discovery(self) -> None:
+        raise NotImplementedError
+
+
+class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
+    """A mixin that lets a node class register with the gateway and discover other nodes."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.gateway_client: Optional[GRPCGatewayClient] = None
+        self.discovery_info: Optional[Dict[str, Any]] = None
+
+    def initialize_gateway_discovery(
+        self,
+        gateway_host: str,
+        gateway_port: int,
+        node_id: int,
+        ip_address: str,
+        port: int,
+        capabilities: List[str],
+        metadata: Optional[Dict[str, str]] = None,
+        on_registration_success: Optional[Callable[[Any], None]] = None,
+        on_registration_failure: Optional[Callable[[str], None]] = None,
+        credentials: Optional[str] = None,
+    ) -> bool:
+        client = GRPCGatewayClient(gateway_host, gateway_port, credentials=credentials)
+        client.on_registration_success = on_registration_success
+        client.on_registration_failure = on_registration_failure
+        self.gateway_client = client
+        try:
+            is_bootstrap, nodes, leader, version = client.discover_cluster(
+                node_id, ip_address, port, capabilities, metadata
+            )
+        except FAILURES as e:
+            self.discovery_info = {
+                "is_bootstrap": False,
+                "cluster_info": {},
+                "gateway_available": False,
+                "error": str(e),
+            }
+            return False
+        self.discovery_info = {
+            "is_bootstrap": is_bootstrap,
+            "cluster_info": {"nodes": nodes, "leader": leader, "registry_version": version},
+            "gateway_available": True,
+        }
+        return True
+
+    def register_with_gateway(
+        self,
+        node_id: int,
+        ip_address: str,
+        port: int,
+        capabilities: List[str],
+        metadata: Optional[Dict[str, str]] = None,
+    ) -> bool:
+        if self.gateway_client is None:
+            return False
+        return self.gateway_client.register_node(node_id, ip_address, port, capabilities, metadata) is not None
+
+    def get_cluster_nodes(self) -> List[Dict[str, Any]]:
+        return (self.gateway_client and self.gateway_client.get_nodes()) or []
+
+    def get_cluster_leader(self) -> Optional[Dict[str, Any]]:
+        return self.gateway_client.get_leader() if self.gateway_client else None
+
+    def is_bootstrap_node(self) -> bool:
+        return bool(self.discovery_info and self.discovery_info["is_bootstrap"])
+
+    def update_gateway_leader(self, leader_id: int) -> bool:
+        return self.gateway_client is not None and self.gateway_client.update_leader(leader_id)
+
+    def get_discovery_info(self) -> Dict[str, Any]:
+        return self.discovery_info or {}
+
+    def shutdown_gateway_discovery(self) -> None:
+        client, self.gateway_client = self.gateway_client, None
+        self.discovery_info = None
+        if client is not None:
+            client.shutdown()

@@ -1,0 +1,131 @@
+package io.rollcall.bench;
+
+import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.store.Backup;
+import io.rollcall.server.store.Row;
+import io.rollcall.server.store.SqliteStore;
+import io.rollcall.server.store.etcd.EtcdAddress;
+import io.rollcall.server.store.etcd.EtcdClient;
+import io.rollcall.server.store.etcd.EtcdRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Creates stores with many registered nodes. The nodes are written directly through the store interface, because
+ * registering that many over the network would take too long.
+ */
+final class PrefilledStore {
+    /**
+     * The command-line options for a gateway that serves a prefilled store. They raise the quotas and the node timeout.
+     */
+    static final List<String> OPTIONS = Stream.concat(
+                    Nodes.LONG_TIMEOUTS.stream(),
+                    Stream.of(
+                            "--quota-nodes", "10000000", "--quota-metadata", "400MiB", "--quota-read-rate", "10000000"))
+            .toList();
+
+    private static final int BATCH = 1_000;
+
+    private PrefilledStore() {}
+
+    /** Creates a store in which the default benchmark namespace contains the given number of nodes, with IDs from 1. */
+    static void create(Path dataDir, int nodes) throws IOException {
+        create(dataDir, List.of(Nodes.NAMESPACE), nodes);
+    }
+
+    /** Creates a store in which each namespace contains the given number of nodes, with IDs from 1. */
+    static void create(Path dataDir, List<String> namespaces, int nodes) throws IOException {
+        try (RegistryStore store = SqliteStore.open(dataDir, new SecureRandom())) {
+            for (String namespace : namespaces) {
+                register(store, new NamespaceName(namespace), nodes);
+            }
+        }
+    }
+
+    private static void register(RegistryStore store, NamespaceName namespace, int nodes) throws IOException {
+        NamespaceState state = NamespaceState.empty(Instant.now());
+        for (int first = 1; first <= nodes; first += BATCH) {
+            List<LogEntry> entries = new ArrayList<>(BATCH);
+            for (int id = first; id < Math.min(first + BATCH, nodes + 1); id++) {
+                Change change = new Change.NodeChanged(node(id), Optional.empty());
+                state = change.applyTo(state);
+                entries.add(new LogEntry(change, state.bootstrap().epoch()));
+            }
+            store.commit(List.of(new NamespaceChanges(namespace, entries, state)));
+        }
+    }
+
+    /**
+     * Copies a store to a new data directory, and converts the copy to schema version 1, which older builds can also
+     * read. The store must contain only the default benchmark namespace.
+     */
+    static Path copyAsSchemaV1(Path dataDir, Path scratch) throws IOException {
+        Path copy = Files.createTempDirectory(scratch, "filled");
+        Path file = Files.copy(dataDir.resolve(SqliteStore.FILE), copy.resolve(SqliteStore.FILE));
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file.toUri());
+                Statement statement = connection.createStatement();
+                PreparedStatement update = connection.prepareStatement("UPDATE namespace SET body = ?, checksum = ?")) {
+            statement.executeUpdate(
+                    "DROP TABLE branch; DROP TABLE audit_head; DROP TABLE audit_lines; PRAGMA user_version = 1");
+            ResultSet row = statement.executeQuery("SELECT number, json_remove(body, '$.branches') FROM namespace");
+            if (row.next()) {
+                update.setString(1, row.getString(2));
+                update.setLong(
+                        2,
+                        new Row<>("namespace", Object.class)
+                                .checksum(Nodes.NAMESPACE, row.getInt(1), row.getString(2)));
+                update.executeUpdate();
+            }
+        } catch (SQLException e) {
+            throw new IOException("cannot convert the store to schema version 1", e);
+        }
+        return copy;
+    }
+
+    /** Copies the registry from the given data directory into an etcd cluster, which must be empty. */
+    static void copyToEtcd(Path dataDir, EtcdAddress to) throws IOException {
+        try (EtcdClient etcd = new EtcdClient(to)) {
+            EtcdRegistry registry = new EtcdRegistry(etcd, Etcd.PREFIX);
+            registry.fill(Backup.read(dataDir.resolve(SqliteStore.FILE)), new SecureRandom());
+        }
+    }
+
+    /**
+     * Returns a node with the same capabilities and metadata keys as a node registered with {@link Nodes#registration}.
+     */
+    private static Node node(int id) {
+        Session session = new Session(NodeId.of(id), new Incarnation(0x5eed_0000_0000_0000L + id, false));
+        NodeDetails details = new NodeDetails(
+                "10." + (id >> 16) + "." + (id >> 8 & 255) + "." + (id & 255),
+                5000,
+                List.of("raft", "gossip"),
+                Map.of("zone", "eu-1a", "version", "1.4.2", "rack", "r" + id % 40));
+        Instant now = Instant.now();
+        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id);
+    }
+}

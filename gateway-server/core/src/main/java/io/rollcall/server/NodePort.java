@@ -1,0 +1,182 @@
+package io.rollcall.server;
+
+import io.grpc.Attributes;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.rollcall.server.access.AccessInterceptor;
+import io.rollcall.server.access.MethodPermissions;
+import io.rollcall.server.access.SubjectInterceptor;
+import io.rollcall.server.admission.AdmissionInterceptor;
+import io.rollcall.server.admission.InboundBuffering;
+import io.rollcall.server.admission.MethodTraffic;
+import io.rollcall.server.admission.StandardServicesInterceptor;
+import io.rollcall.server.cluster.AwaitOwnerInterceptor;
+import io.rollcall.server.cluster.ForwardingInterceptor;
+import io.rollcall.server.cluster.PeerLeases;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.error.RefusalInterceptor;
+import io.rollcall.server.error.RefusalThrottle;
+import io.rollcall.server.health.DirectMemoryAlarm;
+import io.rollcall.server.health.GatewayMetrics;
+import io.rollcall.server.health.HealthService;
+import io.rollcall.server.identity.grpc.ConnectionIdentifier;
+import io.rollcall.server.identity.grpc.IdentityInterceptor;
+import io.rollcall.server.liveness.HeartbeatService;
+import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.grpc.LeaderService;
+import io.rollcall.server.registry.grpc.RegistryService;
+import io.rollcall.server.transport.GrpcEndpoint;
+import io.rollcall.server.transport.LegacyServiceName;
+import io.rollcall.server.transport.SocketTracker;
+import io.rollcall.server.watch.WatchService;
+import io.rollcall.server.xds.XdsApi;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Assembles the gRPC endpoint for nodes from its services, interceptors and tracers. The constructor does not open the
+ * port.
+ */
+final class NodePort {
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+    final HeartbeatService heartbeats;
+    final GatewayMetrics metrics;
+    final DirectMemoryAlarm memory;
+    final SocketTracker sockets;
+    final GrpcEndpoint endpoint;
+    final AdmissionInterceptor admission;
+    final MethodPermissions permissions = new MethodPermissions();
+    final MethodTraffic traffic = new MethodTraffic();
+    final RefusalThrottle refusals;
+    /** The implementation of the gRPC service {@code GatewayService}, without any interceptors. */
+    final BindableService gateway;
+
+    /** @param peers the connections to other gateways, or empty if this gateway does not forward requests */
+    NodePort(
+            GatewayConfig config,
+            CoreComponents core,
+            IdentityComponents identity,
+            RegistryComponents parts,
+            XdsApi xds,
+            Optional<Peers> peers,
+            Closer closer) {
+        sockets = closer.register(new SocketTracker(
+                config.get(Setting.MAX_CONNECTIONS),
+                config.get(Setting.PROXY_PROTOCOL_FROM),
+                core.audit.access(),
+                core.ticker::nanos));
+        heartbeats = new HeartbeatService(
+                parts.registry,
+                parts.leases,
+                peers.<RemoteLeases>map(it ->
+                                new PeerLeases(it.links, parts.registry, core.serving::isServing, core.threads.lists))
+                        .orElse(RemoteLeases.NONE),
+                peers.map(it -> it.noOwnerRetry).orElse(NoOwnerRetry.NONE),
+                parts.duplicates,
+                core.threads.lists);
+        ConnectionIdentifier connections = new ConnectionIdentifier(identity.authenticator, sockets::gracefulClose);
+        gateway =
+                gateway(config, core, identity, parts, heartbeats, namespace -> acceptsWrites(namespace, core, peers));
+        List<ServerServiceDefinition> services = new ArrayList<>(xds.services());
+        services.addAll(services(core, parts, connections, peers));
+        permissions.requireAll(services);
+        metrics = closer.register(new GatewayMetrics(
+                parts.registry,
+                identity.connections,
+                identity.policies,
+                identity.tokens,
+                xds,
+                core.audit,
+                core.alarms));
+        memory = new DirectMemoryAlarm(core.alarms, core.ticker::nanos);
+        admission = new AdmissionInterceptor(
+                traffic, identity.quotas, core.ticker::nanos, core.random, config.get(Setting.MAX_HEADER_SIZE));
+        refusals = new RefusalThrottle(NodePort::tenant, core.ticker::nanos, core.threads.timers);
+        List<ServerInterceptor> outermostFirst = List.of(
+                new RefusalInterceptor(
+                        core.random, refusals, core.audit.refusals().and(memory), sockets.replyBudget()),
+                new IdentityInterceptor(identity.authenticator, permissions::credentials),
+                new AccessInterceptor(permissions),
+                admission);
+        List<ServerStreamTracer.Factory> tracers =
+                List.of(metrics.newCallMetrics(services, core.ticker::nanos), new InboundBuffering(), memory);
+        endpoint = new GrpcEndpoint(
+                config.settings(),
+                DRAIN_TIMEOUT,
+                identity.trust,
+                sockets,
+                connections,
+                outermostFirst,
+                services,
+                tracers,
+                core.clock);
+    }
+
+    /** Returns whether this gateway owns the namespace or can forward writes to its owner. */
+    private static boolean acceptsWrites(NamespaceRegistry namespace, CoreComponents core, Optional<Peers> peers) {
+        boolean canForward = peers.isPresent()
+                && core.cluster.orElseThrow().ownerOf(namespace.name()).isPresent();
+        return !core.isIsolated() && (namespace.isOwner() || canForward);
+    }
+
+    private static BindableService gateway(
+            GatewayConfig config,
+            CoreComponents core,
+            IdentityComponents identity,
+            RegistryComponents parts,
+            HeartbeatService heartbeats,
+            Predicate<NamespaceRegistry> acceptsWrites) {
+        return new GatewayService(
+                new RegistryService(
+                        parts.registry,
+                        parts.leases,
+                        config.settings(),
+                        identity.quotas,
+                        parts.lostBranches,
+                        core.threads.lists,
+                        core.clock,
+                        core.ticker::nanos),
+                new LeaderService(parts.registry, parts.leases, parts.claims, core.clock),
+                heartbeats,
+                new WatchService(
+                        parts.registry, parts.feed, parts.lostBranches, parts.leases, core.clock, core.ticker::nanos),
+                new HealthService(parts.registry, core.serving::isServing, acceptsWrites, core.clock));
+    }
+
+    private List<ServerServiceDefinition> services(
+            CoreComponents core, RegistryComponents parts, ConnectionIdentifier connections, Optional<Peers> peers) {
+        List<ServerInterceptor> inOrder = new ArrayList<>(List.of(new SubjectInterceptor(permissions)));
+        peers.ifPresent(it -> {
+            inOrder.add(new AwaitOwnerInterceptor(it.noOwnerRetry, connections::requireStillValid));
+            inOrder.add(new ForwardingInterceptor(parts.registry, traffic::isWrite, it.links));
+        });
+        ServerServiceDefinition definition = ServerInterceptors.interceptForward(gateway, inOrder);
+        return List.of(
+                definition,
+                LegacyServiceName.of(definition),
+                ServerInterceptors.intercept(core.health.getHealthService(), new StandardServicesInterceptor()),
+                ServerInterceptors.intercept(
+                        ProtoReflectionServiceV1.newInstance(), new StandardServicesInterceptor()));
+    }
+
+    /**
+     * Returns the key that is used to rate-limit a connection's refused calls. The key is the connection's namespace.
+     * All connections without a namespace share one key.
+     */
+    private static Object tenant(Attributes connection) {
+        NamespaceName namespace = ConnectionIdentifier.identityOf(connection).namespace();
+        return namespace == null ? "" : namespace;
+    }
+}

@@ -1,0 +1,51 @@
+package io.rollcall.server;
+
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.OpenFiles;
+import io.rollcall.server.config.OwnerOnly;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.quota.MemoryEstimate;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks the process environment and resource limits for problems that do not prevent startup but may cause failures
+ * later. Each result is a log message that includes a remedy.
+ */
+final class StartupChecks {
+    private StartupChecks() {}
+
+    /**
+     * @param isHangUpIgnored whether the process was started with SIGHUP ignored
+     * @param maxOpenFiles the file descriptor limit of the process
+     * @param heap the maximum heap size in bytes
+     * @param direct the maximum direct (off-heap) memory in bytes
+     */
+    static List<String> warnings(
+            GatewayConfig config, boolean isHangUpIgnored, long maxOpenFiles, long heap, long direct) {
+        List<String> warnings = new ArrayList<>();
+        if (isHangUpIgnored) {
+            warnings.add("this process ignores SIGHUP, probably because it was started with nohup. SIGHUP therefore"
+                    + " cannot trigger a reload (changed files are"
+                    + " still reloaded automatically). To enable SIGHUP, start the gateway with setsid or a supervisor instead of"
+                    + " nohup");
+        }
+        long needed = (long) config.get(Setting.MAX_CONNECTIONS) + OpenFiles.RESERVED;
+        if (maxOpenFiles < needed) {
+            warnings.add("this process is limited to " + maxOpenFiles + " open files, but needs " + needed
+                    + " because max-connections is " + config.get(Setting.MAX_CONNECTIONS)
+                    + ", so some connections will not be accepted; raise the hard limit to " + needed
+                    + " (ulimit -Hn, LimitNOFILE), or " + lowerConnectionsHint(maxOpenFiles));
+        }
+        MemoryEstimate.of(config.quotas().values()).shortage(heap, direct).ifPresent(warnings::add);
+        OwnerOnly.permissionWarning(config.get(Setting.TLS_KEY)).ifPresent(warnings::add);
+        return warnings;
+    }
+
+    private static String lowerConnectionsHint(long maxOpenFiles) {
+        long available = maxOpenFiles - OpenFiles.RESERVED;
+        return available > 0
+                ? "lower max-connections to " + available
+                : "raise the limit by less and also lower max-connections";
+    }
+}

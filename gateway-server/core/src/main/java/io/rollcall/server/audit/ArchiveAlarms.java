@@ -1,0 +1,79 @@
+package io.rollcall.server.audit;
+
+import io.rollcall.server.alarm.Alarm.AlarmType;
+import io.rollcall.server.alarm.Alarm.Subject;
+import io.rollcall.server.alarm.Alarms;
+import io.rollcall.server.alarm.OpenFilesAlarm;
+import io.rollcall.server.namespace.NamespaceName;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raises and clears the alarms about audit archives, each of which holds the older audit log lines of one namespace.
+ * This class is not thread-safe.
+ */
+final class ArchiveAlarms {
+    private final Alarms alarms;
+    private final ArchiveFiles archiveFiles;
+    private Set<String> overShare = Set.of();
+
+    ArchiveAlarms(Alarms alarms, ArchiveFiles archiveFiles) {
+        this.alarms = alarms;
+        this.archiveFiles = archiveFiles;
+    }
+
+    /**
+     * Raises a disk space alarm for each of the given archives, and clears that alarm for all other archives.
+     *
+     * @param archives the names of the archives that exceed their share of the disk budget
+     * @param share the number of bytes that each archive gets when the disk budget is divided equally
+     */
+    void updateOverShare(List<String> archives, long share) {
+        for (String archive : archives) {
+            alarms.raise(
+                    subject(archive),
+                    "the audit archive of " + archive + " exceeds its share of audit-max-size (" + share
+                            + " bytes per archive)",
+                    "this archive's oldest lines are deleted earlier than audit-retention specifies;"
+                            + " other archives are not affected",
+                    "raise audit-max-size, or search " + archiveFiles.archiveDirectory(archive)
+                            + " for the caller that generates the most events;"
+                            + " to keep the old lines, back up that directory");
+        }
+        Set<String> recovered = new HashSet<>(overShare);
+        archives.forEach(recovered::remove);
+        recovered.forEach(archive -> alarms.clear(subject(archive)));
+        overShare = Set.copyOf(archives);
+    }
+
+    private static Subject subject(String archive) {
+        return archive.equals(ArchiveFiles.GATEWAY)
+                ? Subject.of(AlarmType.AUDIT_SHARE)
+                : Subject.of(AlarmType.AUDIT_SHARE, new NamespaceName(archive));
+    }
+
+    void raiseBroken(String fault) {
+        alarms.raise(
+                Subject.of(AlarmType.AUDIT_BROKEN),
+                "the audit log was modified or corrupted: " + fault,
+                "the file is left unchanged and is not archived; logging continues",
+                "run scripts/audit-verify, find out what modified the file, and move the file out of the audit directory");
+    }
+
+    /** Raises an alarm if archiving has failed, or clears that alarm if {@code failure} is null. */
+    void updateArchiving(@Nullable IOException failure) {
+        if (failure == null) {
+            alarms.clear(Subject.of(AlarmType.AUDIT_ARCHIVING));
+        } else if (!OpenFilesAlarm.raiseIfExhausted(
+                alarms, failure)) { // running out of file descriptors has its own alarm
+            alarms.raise(
+                    Subject.of(AlarmType.AUDIT_ARCHIVING),
+                    "rotated audit log files cannot be archived",
+                    "the files are left unchanged, and old audit lines are not deleted, so disk usage grows",
+                    "fix the cause of this error: " + failure);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.rollcall.server.console;
+
+import io.rollcall.adminui.ConsoleReports.ExcludedNode;
+import io.rollcall.adminui.ConsoleReports.XdsNack;
+import io.rollcall.adminui.ConsoleReports.XdsReport;
+import io.rollcall.server.identity.Caller;
+import io.rollcall.server.identity.Caller.NodeCaller;
+import io.rollcall.server.identity.Caller.OperatorCaller;
+import io.rollcall.server.xds.Nack;
+import io.rollcall.server.xds.XdsStatus;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the status of xDS clients to the console's view types. */
+final class XdsViews {
+    private XdsViews() {}
+
+    static XdsReport of(XdsStatus status) {
+        return new XdsReport(
+                status.streams(),
+                status.excludedNodes().entrySet().stream()
+                        .map(node -> new ExcludedNode(node.getKey().value(), node.getValue()))
+                        .toList(),
+                status.nacks(),
+                status.lastNack().map(XdsViews::of));
+    }
+
+    private static XdsNack of(Nack nack) {
+        return new XdsNack(nack.at(), name(nack.client().caller()), nack.resourceType(), nack.message());
+    }
+
+    private static String name(@Nullable Caller client) {
+        if (client instanceof NodeCaller node) {
+            return "node " + node.node();
+        }
+        return client instanceof OperatorCaller operator ? "operator " + operator.name() : "a client";
+    }
+}

@@ -1,0 +1,56 @@
+package io.rollcall.server.error;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signals that a call is refused. It has no stack trace, because a refusal is an expected response and not a bug. The
+ * exception is independent of the protocol; {@link RefusalStatus} translates it to gRPC.
+ */
+public final class RefusedException extends RuntimeException {
+    /**
+     * The retry delay for a call that is refused for lack of memory. A later retry can succeed, because memory is freed
+     * as clients read their replies and as stalled connections are closed.
+     */
+    private static final Duration OUT_OF_MEMORY_RETRY_DELAY = Duration.ofSeconds(5);
+
+    private final transient Refusal refusal;
+    private final transient @Nullable Duration retryAfter;
+
+    RefusedException(Refusal refusal, String message) {
+        this(refusal, message, null);
+    }
+
+    private RefusedException(Refusal refusal, @Nullable String message, @Nullable Duration retryAfter) {
+        super(message, null, false, false);
+        this.refusal = refusal;
+        this.retryAfter = retryAfter;
+    }
+
+    /** Returns the refusal for a call that fails because off-heap memory is exhausted. */
+    public static RefusedException noMemory() {
+        return Refusal.OUT_OF_MEMORY
+                .because("the gateway has no memory left for this call; try again later")
+                .retryAfter(OUT_OF_MEMORY_RETRY_DELAY);
+    }
+
+    /** Returns the same refusal with a retry delay for the caller. */
+    public RefusedException retryAfter(Duration delay) {
+        return new RefusedException(refusal, getMessage(), delay);
+    }
+
+    /** Returns the retry delay, or zero if there is none. */
+    public Duration retryAfter() {
+        return retryAfter == null ? Duration.ZERO : retryAfter;
+    }
+
+    /** Returns the retry delay, or empty if there is none. */
+    Optional<Duration> retryDelay() {
+        return Optional.ofNullable(retryAfter);
+    }
+
+    public Refusal refusal() {
+        return refusal;
+    }
+}

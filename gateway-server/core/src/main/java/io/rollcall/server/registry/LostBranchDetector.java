@@ -1,0 +1,78 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.alarm.Alarm;
+import io.rollcall.server.alarm.Alarms;
+import io.rollcall.server.identity.Caller;
+import io.rollcall.server.namespace.NamespaceName;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Raises an alarm when a client presents a revision that is not in this registry's history, which suggests that the
+ * store was restored to an earlier state. A client could also make up such a revision. To limit the harm, the alarm
+ * applies only to the client's namespace and names the client. An alarm that is already active is not raised again.
+ * Thread-safe.
+ */
+public final class LostBranchDetector {
+    /** How long the alarm stays active after a client last presented an unknown revision. */
+    private static final Duration ALARM_DURATION = Duration.ofHours(1);
+
+    private final Alarms alarms;
+    private final LongSupplier nanos;
+    private final Map<NamespaceName, Long> lastDetectedNanos = new ConcurrentHashMap<>();
+
+    /** @param nanos the monotonic clock */
+    public LostBranchDetector(Alarms alarms, LongSupplier nanos) {
+        this.alarms = alarms;
+        this.nanos = nanos;
+    }
+
+    /**
+     * Returns whether a client's revision is part of the namespace's history. If it is not, this method also raises the
+     * rollback alarm, unless the revision is too old to verify.
+     *
+     * @param branch the number of the branch (a line of history; see {@link Branches}) that the client received
+     *     together with the revision. If the client sent no branch, pass 0; the revision is then assumed to be in the
+     *     history
+     * @param revision the client's revision. The caller must already have checked that the client's registry id matches
+     *     this registry's id
+     */
+    public boolean isInHistory(
+            NamespaceName namespace, NamespaceState state, long branch, long revision, Caller caller) {
+        if (branch == 0 || state.has(branch, revision)) {
+            return true;
+        }
+        // Raise the alarm only if the client's revision is recent. The registry keeps branch numbers only for recent
+        // revisions, so failing to find an old revision's branch does not mean that the store was rolled back.
+        if (revision >= state.revision() - RegistryStore.RETAINED_ENTRIES
+                && lastDetectedNanos.put(namespace, nanos.getAsLong()) == null) {
+            alarms.raise(
+                    subject(namespace),
+                    caller + " presented revision " + revision + ", which is not in this registry's history",
+                    "if the store was restored to an earlier state, all changes acknowledged after that state"
+                            + " are lost; affected clients receive a full snapshot of the current state",
+                    "restore the store only from backups made by scripts/backup; if the store was not restored,"
+                            + " find out where that client got the revision");
+        }
+        return false;
+    }
+
+    /**
+     * Clears the alarm of each namespace in which no client has presented an unknown revision for an hour. Must be
+     * called periodically.
+     */
+    public void expire() {
+        long now = nanos.getAsLong();
+        lastDetectedNanos.forEach((namespace, detectedAt) -> {
+            if (now - detectedAt > ALARM_DURATION.toNanos() && lastDetectedNanos.remove(namespace, detectedAt)) {
+                alarms.clear(subject(namespace));
+            }
+        });
+    }
+
+    private static Alarm.Subject subject(NamespaceName namespace) {
+        return Alarm.Subject.of(Alarm.AlarmType.ROLLED_BACK, namespace);
+    }
+}

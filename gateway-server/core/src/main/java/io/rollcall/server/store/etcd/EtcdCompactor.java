@@ -1,0 +1,124 @@
+package io.rollcall.server.store.etcd;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.RangeRequest;
+import io.rollcall.etcd.RangeResponse;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts etcd every five minutes, keeping the last ten minutes of history. In each round, all gateways attempt a
+ * compare-and-swap on a shared key, and only the winner runs the compaction. Kubernetes API servers use the same
+ * scheme.
+ *
+ * <p>Not thread-safe.
+ */
+public final class EtcdCompactor {
+    private static final Logger log = LoggerFactory.getLogger(EtcdCompactor.class);
+
+    /** The interval at which to call {@link #compact}. */
+    public static final Duration INTERVAL = Duration.ofMinutes(5);
+
+    /** The lowest possible etcd key, a single zero byte. As the end of a range, it means "all following keys". */
+    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
+    private final Etcd etcd;
+    private final EtcdKeys keys;
+    private final String mode;
+    /**
+     * The last known mod revision of the shared compaction key, or 0 if the key does not exist. Gateways compete in a
+     * compare-and-swap on that key, and the winner runs the compaction.
+     */
+    private long modRevision;
+    /** The etcd revision at the previous call of {@link #compact}, or 0 if there was no such call. */
+    private long previousRevision;
+
+    /** The etcd revision at the second-to-last call of {@link #compact}, or 0 if there was no such call. */
+    private long revisionToCompact;
+
+    /**
+     * @param mode {@code on}, {@code off} or {@code auto}. In {@code auto} mode, etcd is compacted only if all of its
+     *     keys start with {@code prefix}.
+     */
+    public EtcdCompactor(Etcd etcd, String prefix, String mode) {
+        this.etcd = etcd;
+        this.keys = new EtcdKeys(prefix);
+        this.mode = mode;
+    }
+
+    /**
+     * Returns the revision up to which gateways have compacted etcd, or 0 if no gateway has done so.
+     *
+     * @param watched the current values of the keys that gateways watch
+     */
+    static long compactedRevision(EtcdKeys keys, List<KeyValue> watched) {
+        return watched.stream()
+                .filter(value -> value.getKey().equals(keys.compacted()))
+                .mapToLong(value -> Long.parseLong(value.getValue().toStringUtf8()))
+                .findFirst()
+                .orElse(0);
+    }
+
+    /**
+     * Runs one round of compaction. Returns false if compaction was skipped because etcd is shared with other
+     * applications.
+     */
+    public boolean compact() throws EtcdException {
+        if (mode.equals("off")) {
+            return true;
+        }
+        if (mode.equals("auto") && hasForeignKeys()) {
+            return false;
+        }
+        ByteString key = keys.compacted();
+        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
+                .addCompare(Requests.hasModRevision(key, modRevision))
+                .addSuccess(Requests.put(key, ByteString.copyFromUtf8(Long.toString(revisionToCompact)), 0))
+                .addFailure(Requests.read(key))
+                .build());
+        long now = response.getHeader().getRevision();
+        if (response.getSucceeded()) {
+            modRevision = now;
+            if (revisionToCompact > 0) {
+                etcd.compact(revisionToCompact);
+                log.debug("compacted etcd up to revision {}", revisionToCompact);
+            }
+        } else { // another gateway won this round
+            modRevision = response.getResponses(0).getResponseRange().getKvsList().stream()
+                    .mapToLong(KeyValue::getModRevision)
+                    .findFirst()
+                    .orElse(0);
+        }
+        revisionToCompact = previousRevision;
+        previousRevision = now;
+        return true;
+    }
+
+    private boolean hasForeignKeys() throws EtcdException {
+        try {
+            RangeRequest all = RangeRequest.newBuilder()
+                    .setKey(ALL)
+                    .setRangeEnd(ALL)
+                    .setCountOnly(true)
+                    .build();
+            RangeResponse response = etcd.range(all);
+            RangeRequest own = Requests.all(keys.all())
+                    .setCountOnly(true)
+                    .setRevision(response.getHeader().getRevision())
+                    .build();
+            return response.getCount() > etcd.range(own).getCount();
+        } catch (EtcdException e) {
+            if (e.isDefinite()) {
+                // etcd refused to count all keys, so the gateway's etcd user probably has restricted permissions. Treat
+                // that as a sign that other applications also use this etcd.
+                return true;
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.rollcall.server.transport;
+
+import io.rollcall.server.alarm.Alarm.AlarmType;
+import io.rollcall.server.alarm.Alarm.Subject;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.OwnerOnly;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.reload.FileWatch;
+import io.rollcall.server.reload.ReloadReports;
+import io.rollcall.server.reload.Reloadable;
+import io.rollcall.server.reload.WatchedFiles;
+import io.rollcall.server.reload.WatchedFiles.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reloads the gateway's server certificate so that new connections use it, and raises an alarm when the active
+ * certificate has expired. This class must be used by one thread at a time.
+ */
+public final class CertificateReloader implements Reloadable {
+    private static final Logger log = LoggerFactory.getLogger(CertificateReloader.class);
+    private static final WatchedFiles.AlarmText RELOAD_FAILED_ALARM = new WatchedFiles.AlarmText(
+            "the new server certificate or key cannot be used", "new connections still use the previous certificate");
+
+    private final ReloadReports reports;
+    private final CertificateInstaller installer;
+    private final Supplier<Instant> expiry;
+    private final Clock clock;
+    private List<Path> paths;
+    private WatchedFiles files;
+
+    /** Activates a server certificate for new connections. */
+    @FunctionalInterface
+    public interface CertificateInstaller {
+        /**
+         * Loads and activates the certificate and key in the given PEM files.
+         *
+         * @throws IOException if the files cannot be used. Implementations may throw IllegalArgumentException instead.
+         *     In both cases, the message must explain how to fix the problem.
+         */
+        void install(Path certificate, Path key) throws IOException;
+    }
+
+    /**
+     * @param config the configuration at startup
+     * @param watch detects changes to the certificate and key files (see {@link #files(GatewayConfig)}). The watch must
+     *     have been created before the files were first read, so that no change is missed.
+     * @param expiry supplies the expiry time of the active certificate
+     */
+    public CertificateReloader(
+            GatewayConfig config,
+            FileWatch watch,
+            CertificateInstaller installer,
+            Supplier<Instant> expiry,
+            ReloadReports reports,
+            Clock clock) {
+        this.reports = reports;
+        this.installer = installer;
+        this.expiry = expiry;
+        this.clock = clock;
+        this.paths = files(config);
+        this.files = watchFiles(config, watch);
+    }
+
+    /** Returns the paths of the certificate and its private key. */
+    public static List<Path> files(GatewayConfig config) {
+        return List.of(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+    }
+
+    private WatchedFiles watchFiles(GatewayConfig config, FileWatch watch) {
+        return new WatchedFiles(watch, reports, Subject.of(AlarmType.CERTIFICATE), () -> RELOAD_FAILED_ALARM, () -> {
+            OwnerOnly.permissionWarning(config.get(Setting.TLS_KEY)).ifPresent(log::warn);
+            installer.install(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+            log.info("new connections now use the server certificate in {}", config.get(Setting.TLS_CERTIFICATE));
+            return Outcome.APPLIED;
+        });
+    }
+
+    @Override
+    public void configure(GatewayConfig changed) {
+        if (!files(changed).equals(paths)) {
+            paths = files(changed);
+            files = watchFiles(changed, FileWatch.notLoaded(paths));
+        }
+    }
+
+    @Override
+    public List<WatchedFiles> files() {
+        return List.of(files);
+    }
+
+    @Override
+    public void checkExpiry() {
+        Subject subject = Subject.of(AlarmType.CERTIFICATE_EXPIRED);
+        if (clock.instant().isAfter(expiry.get())) {
+            reports.alarms()
+                    .raise(
+                            subject,
+                            "the server certificate expired on " + expiry.get(),
+                            "nodes cannot open new connections",
+                            "replace the files that tls-certificate and tls-key point to");
+        } else {
+            reports.alarms().clear(subject);
+        }
+    }
+}

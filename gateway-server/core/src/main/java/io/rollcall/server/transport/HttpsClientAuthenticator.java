@@ -1,0 +1,56 @@
+package io.rollcall.server.transport;
+
+import io.rollcall.adminui.ClientCertificates;
+import io.rollcall.server.identity.Authenticator;
+import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.identity.ClientTrustManager;
+import io.rollcall.server.identity.Connection;
+import io.rollcall.server.identity.IdentityListener;
+import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates the clients of an HTTPS port by their certificates, applying the same rules as the gRPC port for nodes.
+ * Only the TLS alert for a refused certificate differs. HTTPS ports use the JDK's TLS implementation, which always
+ * sends {@code certificate_unknown}, whereas the gRPC port's alert depends on the reason. This class is thread-safe.
+ */
+public final class HttpsClientAuthenticator implements ClientCertificates<Connection> {
+    private final ClientTrustManager trust;
+    private final Authenticator authenticator;
+    private final HandshakeFailureReporter failures;
+
+    /**
+     * @param listener the listener for failed handshakes
+     * @param nanos the monotonic clock in nanoseconds, used to rate-limit logging
+     */
+    public HttpsClientAuthenticator(
+            ClientTrustManager trust, Authenticator authenticator, IdentityListener listener, LongSupplier nanos) {
+        this.trust = trust;
+        this.authenticator = authenticator;
+        this.failures = new HandshakeFailureReporter(listener, nanos);
+    }
+
+    @Override
+    public X509ExtendedTrustManager trustManager() {
+        return trust;
+    }
+
+    @Override
+    public @Nullable Connection opened(Supplier<X509Certificate[]> chain, SocketAddress address, Runnable disconnect) {
+        return authenticator.opened(chain, CallIdentity.address(address), disconnect);
+    }
+
+    @Override
+    public void closed(Connection connection) {
+        authenticator.closed(connection);
+    }
+
+    @Override
+    public void handshakeFailed(SocketAddress address, Throwable cause) {
+        failures.failed(CallIdentity.address(address), cause, false, false);
+    }
+}

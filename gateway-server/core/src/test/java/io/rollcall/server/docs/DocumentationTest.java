@@ -1,0 +1,127 @@
+package io.rollcall.server.docs;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.docs.SourceFiles.SourceFile;
+import io.rollcall.server.testing.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Verifies that the links in the documentation resolve. Also verifies that every documentation page and guarantee ID
+ * that the code mentions actually exists.
+ */
+class DocumentationTest {
+    private static final int MAX_README_WORDS = 900;
+
+    private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
+    private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+    private static final Pattern METHOD_LABEL = Pattern.compile("`\\w+\\.([a-z]\\w+)`");
+    private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
+    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIE]\\d)[),]");
+    private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
+
+    private static List<SourceFile> files;
+
+    @BeforeAll
+    static void readFiles() throws IOException {
+        files = SourceFiles.all();
+    }
+
+    @Test
+    void links_pointToExistingFilesHeadingsAndMethods() throws IOException {
+        List<String> broken = new ArrayList<>();
+        int count = 0;
+        for (SourceFile page : filesEndingWith(".md").toList()) {
+            for (MatchResult link :
+                    LINK.matcher(withoutCode(page.text())).results().toList()) {
+                count++;
+                if (!resolves(page.path(), link)) {
+                    broken.add(page.name() + ": " + link.group());
+                }
+            }
+        }
+        assertThat(count).isGreaterThan(100);
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void pagesThatTheCodeMentions_exist() {
+        assertThat(files.stream()
+                        .flatMap(file -> PAGE_PATH.matcher(file.text()).results())
+                        .map(MatchResult::group)
+                        .distinct())
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(Checkout.path(page)).exists());
+    }
+
+    @Test
+    void index_linksToEveryPage() throws IOException {
+        String index = Files.readString(Checkout.path("docs/README.md"));
+        assertThat(filesEndingWith(".md").map(SourceFile::name))
+                .filteredOn(name -> name.startsWith("docs/") && !name.equals("docs/README.md"))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(index).contains("(" + name.substring("docs/".length()) + ")"));
+    }
+
+    @Test
+    void guaranteesThatTheCodeCites_areDefined() throws IOException {
+        Set<String> defined = DEFINED_GUARANTEE
+                .matcher(Files.readString(Checkout.path("docs/guarantees.md")))
+                .results()
+                .map(id -> id.group(1))
+                .collect(toSet());
+        Set<String> cited = filesEndingWith(".java")
+                .flatMap(file -> CITED_GUARANTEE.matcher(file.text()).results())
+                .map(id -> id.group(1))
+                .collect(toSet());
+        assertThat(cited).contains("B1", "T2").isSubsetOf(defined);
+    }
+
+    @Test
+    void readme_staysShort() throws IOException {
+        assertThat(Files.readString(Checkout.path("README.md")).split("\\s+", -1).length)
+                .isLessThanOrEqualTo(MAX_README_WORDS);
+    }
+
+    private static Stream<SourceFile> filesEndingWith(String suffix) {
+        return files.stream().filter(file -> file.name().endsWith(suffix));
+    }
+
+    private static boolean resolves(Path page, MatchResult link) throws IOException {
+        Path target = link.group(2).isEmpty() ? page : page.resolveSibling(link.group(2));
+        if (!Files.exists(target)) {
+            return false;
+        }
+        String anchor = link.group(3);
+        if (anchor != null) {
+            return HEADING.matcher(withoutCode(Files.readString(target)))
+                    .results()
+                    .anyMatch(heading -> anchorOf(heading.group(1)).equals(anchor));
+        }
+        var method = METHOD_LABEL.matcher(link.group(1));
+        return !(target.toString().endsWith(".java") && method.matches())
+                || Files.readString(target).contains(" " + method.group(1) + "(");
+    }
+
+    /** Returns the anchor that GitHub generates for a heading. */
+    private static String anchorOf(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+
+    private static String withoutCode(String markdown) {
+        return CODE_BLOCK.matcher(markdown).replaceAll("");
+    }
+}

@@ -1,0 +1,18 @@
+package io.rollcall.server.liveness;
+
+import io.rollcall.server.config.Settings;
+import io.rollcall.server.registry.Registry;
+import java.time.Clock;
+
+/** A lease sweeper that does not run periodically. The test triggers each sweep. */
+public final class ManualSweeper {
+    private final LeaseSweeper sweeper;
+
+    public ManualSweeper(Registry registry, Leases leases, Settings settings, Ticker ticker) {
+        sweeper = new LeaseSweeper(registry, leases, settings, ticker, Clock.systemUTC());
+    }
+
+    public void sweep() {
+        sweeper.sweep();
+    }
+}

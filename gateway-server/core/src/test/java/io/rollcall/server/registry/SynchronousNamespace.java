@@ -1,0 +1,102 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.LeaseVerdict.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A namespace for tests, with no threads, store or clock. Each call runs one command and applies its changes
+ * immediately.
+ */
+public final class SynchronousNamespace {
+    static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
+
+    private NamespaceState state = NamespaceState.empty(NOW);
+    private final List<Change> history = new ArrayList<>();
+
+    public NamespaceState state() {
+        return state;
+    }
+
+    public List<Change> history() {
+        return history;
+    }
+
+    public RegisterNode.Registration register(int node, long incarnation) {
+        return register(node, incarnation, 0);
+    }
+
+    RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch) {
+        NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of("raft"), Map.of());
+        return decide(
+                new RegisterNode(NodeId.of(node), details, incarnation, memberOfEpoch, Registrations.UNBOUNDED, NOW));
+    }
+
+    RemoveNode.Removal remove(int node, long incarnation) {
+        return decide(new RemoveNode(NodeId.of(node), incarnation, false, NOW));
+    }
+
+    RemoveNode.Removal removeAsOperator(int node) {
+        return decide(new RemoveNode(NodeId.of(node), 0, true, NOW));
+    }
+
+    public ReportLeader.Report report(int reporter, long incarnation, int leader, long term) {
+        return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, NOW));
+    }
+
+    NamespaceState reset(boolean force, long epoch) {
+        return decide(new ResetBootstrap(force, epoch, "test reset", NOW));
+    }
+
+    boolean applyVerdict(Kind kind, int node) {
+        Session session = state.node(NodeId.of(node)).orElseThrow().session();
+        return decide(new ApplyLeaseVerdicts(List.of(new LeaseVerdict(session, kind)), NOW)) == 1;
+    }
+
+    public void expire(int node) {
+        applyVerdict(Kind.EXPIRE, node);
+    }
+
+    public void forget(int node) {
+        applyVerdict(Kind.FORGET, node);
+    }
+
+    public void suspect(int node) {
+        applyVerdict(Kind.SUSPECT, node);
+    }
+
+    public void recover(int node) {
+        applyVerdict(Kind.RECOVER, node);
+    }
+
+    int leader() {
+        return state.leaderNode().map(Node::id).map(NodeId::value).orElse(0);
+    }
+
+    static Session session(int node, long incarnation) {
+        return new Session(NodeId.of(node), new Incarnation(incarnation, false));
+    }
+
+    /**
+     * Runs a command and applies its changes. To verify that {@link Command#decide} is deterministic and has no side
+     * effects, this method calls {@code Command.decide} twice and compares the results.
+     */
+    <R> R decide(Command<R> command) {
+        Draft discarded = new Draft(state);
+        R firstReply = command.decide(discarded);
+        Draft draft = new Draft(state);
+        R reply = command.decide(draft);
+        if (!reply.equals(firstReply) || !draft.entries().equals(discarded.entries())) {
+            throw new AssertionError(command + " gave a different result when decided again: " + reply + " (expected: "
+                    + firstReply + ")");
+        }
+        draft.entries().forEach(entry -> history.add(entry.change()));
+        state = draft.state();
+        return reply;
+    }
+}

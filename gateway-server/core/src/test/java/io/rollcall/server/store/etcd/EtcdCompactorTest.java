@@ -1,0 +1,58 @@
+package io.rollcall.server.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.TxnRequest;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests which gateway compacts etcd, and up to which revision. Each call of {@code compact} stands for one of the
+ * compaction rounds that a real gateway runs every five minutes.
+ */
+class EtcdCompactorTest {
+    private final ReliableEtcd etcd = new ReliableEtcd();
+
+    private EtcdCompactor gateway(String mode) {
+        return new EtcdCompactor(etcd, "/rollcall/", mode);
+    }
+
+    private void change(String key) {
+        etcd.etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(ByteString.copyFromUtf8(key), ByteString.EMPTY, 0))
+                .build());
+    }
+
+    @Test
+    void revisionsOlderThanTenMinutes_areCompacted_byOneGatewayAtATime() throws EtcdException {
+        EtcdCompactor first = gateway("auto");
+        EtcdCompactor second = gateway("auto");
+        long tenMinutesAgo = 0;
+        long fiveMinutesAgo = 0;
+        for (int call = 0; call < 6; call++) {
+            change("/rollcall/n");
+            assertThat(first.compact()).isTrue();
+            long now = etcd.etcd.revision();
+            assertThat(second.compact()).isTrue();
+            assertThat(etcd.compactions).as("after call %d", call).allMatch(to -> to <= now);
+            if (call >= 2) {
+                assertThat(etcd.compactions).contains(tenMinutesAgo).doesNotContain(fiveMinutesAgo);
+            }
+            tenMinutesAgo = fiveMinutesAgo;
+            fiveMinutesAgo = now;
+        }
+        assertThat(etcd.compactions).doesNotHaveDuplicates().isSorted();
+    }
+
+    @Test
+    void aSharedEtcd_isCompactedOnlyIfTheModeIsOn() throws EtcdException {
+        change("/another/program");
+        assertThat(gateway("auto").compact()).isFalse();
+        assertThat(gateway("off").compact()).isTrue();
+        EtcdCompactor forced = gateway("on");
+        for (int call = 0; call < 3; call++) {
+            assertThat(forced.compact()).isTrue();
+        }
+        assertThat(etcd.compactions).hasSize(1);
+    }
+}

@@ -1,0 +1,124 @@
+package io.rollcall.server.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.net.HostPort;
+import io.rollcall.server.store.Row;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests the membership records that gateways publish in etcd. */
+class MembershipTest {
+    private final ReliableEtcd etcd = new ReliableEtcd();
+    private final EtcdKeys keys = new EtcdKeys("/rollcall/");
+    private final Membership gateways = new Membership(keys, "a", () -> etcd.now);
+
+    /** The membership record of a hypothetical later gateway version, which adds one field and omits several others. */
+    private record LaterVersionRecord(
+            String id, String nodes, HostPort peers, String newer, Instant since, Instant at) {}
+
+    private void publish(String id, Map<String, String> settings, boolean isLeaving) throws IOException {
+        publish(id, StoredFormat.FIRST, settings, isLeaving);
+    }
+
+    private void publish(String id, int format, Map<String, String> settings, boolean isLeaving) throws IOException {
+        new Membership(keys, id, () -> etcd.now)
+                .publish(
+                        etcd,
+                        new Membership.Gateway(
+                                id,
+                                "",
+                                "",
+                                new HostPort(id, 1),
+                                id,
+                                "1",
+                                format,
+                                Instant.EPOCH,
+                                settings,
+                                Reachability.FULL,
+                                false,
+                                isLeaving,
+                                0,
+                                Instant.EPOCH),
+                        etcd.grant(60));
+        refresh();
+    }
+
+    private void refresh() throws IOException {
+        gateways.reset(etcd.range(Requests.all(keys.gateways()).build()).getKvsList());
+    }
+
+    @Test
+    void aRecordOfAnotherVersion_isReadWithItsCommonFields() throws IOException {
+        Row<LaterVersionRecord> row = new Row<>("gateway", LaterVersionRecord.class);
+        LaterVersionRecord later =
+                new LaterVersionRecord("b", "b:8090", new HostPort("b", 8092), "?", Instant.EPOCH, Instant.EPOCH);
+        etcd.txn(io.rollcall.etcd.TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.gateway("b"), ChecksummedValue.write(row, "", 0, later), 0))
+                .build());
+        refresh();
+
+        assertThat(gateways.find("b")).hasValueSatisfying(found -> {
+            assertThat(found.nodes()).isEqualTo("b:8090");
+            assertThat(found.isLeaving()).isFalse();
+            assertThat(found.settings()).isNull();
+            assertThat(found.reachability()).isEqualTo(Reachability.FULL);
+        });
+        assertThat(gateways.differingSettings(Map.of("node-timeout", "1m"))).isEmpty();
+        assertThat(gateways.candidates(Duration.ZERO)).containsExactly("b");
+    }
+
+    @Test
+    void differingSettings_areListed() throws IOException {
+        Map<String, String> own = Map.of("node-timeout", "1m", "audience", "x", "trust-domain", "d");
+        publish("a", own, false);
+        assertThat(gateways.differingSettings(own)).isEmpty();
+        publish("b", Map.of("node-timeout", "2m", "audience", "x"), false);
+        assertThat(gateways.differingSettings(own)).containsExactly("node-timeout");
+    }
+
+    @Test
+    void candidates_haveAMinimumUptime_andAreNotLeaving() throws IOException {
+        publish("a", Map.of(), false);
+        publish("b", Map.of(), false);
+        publish("c", Map.of(), true);
+        assertThat(gateways.candidates(Duration.ZERO)).containsExactly("a", "b");
+        assertThat(gateways.candidates(Duration.ofSeconds(10)))
+                .as("this gateway needs no minimum uptime")
+                .containsExactly("a");
+        etcd.now += Duration.ofSeconds(10).toNanos();
+        refresh();
+        assertThat(gateways.candidates(Duration.ofSeconds(10))).containsExactly("a", "b");
+    }
+
+    /**
+     * Verifies that another gateway's etcd lease is looked up by that gateway's address. The SPIFFE ID cannot be used,
+     * because with development certificates all gateways share the same SPIFFE ID.
+     */
+    @Test
+    void leasesAt_findsAPeersLeaseByAddress_butNeverTheOwnLease() throws IOException {
+        publish("a", Map.of(), false);
+        publish("b", Map.of(), false);
+        assertThat(gateways.leasesAt(new HostPort("b", 1))).hasSize(1);
+        assertThat(gateways.leasesAt(new HostPort("a", 1))).isEmpty();
+    }
+
+    @Test
+    void theCommonFormat_isTheLowest_includingLeavingGateways() throws IOException {
+        publish("b", 3, Map.of(), false);
+        assertThat(gateways.commonFormat())
+                .as("this gateway's own record is missing")
+                .isOne();
+        publish("a", 3, Map.of(), false);
+        assertThat(gateways.commonFormat()).isEqualTo(3);
+        publish("c", 2, Map.of(), true);
+        assertThat(gateways.commonFormat()).isEqualTo(2);
+        publish("d", 0, Map.of(), false);
+        assertThat(gateways.commonFormat())
+                .as("one gateway does not publish its format")
+                .isOne();
+    }
+}

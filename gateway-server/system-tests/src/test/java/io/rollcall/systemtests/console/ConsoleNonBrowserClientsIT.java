@@ -1,0 +1,131 @@
+package io.rollcall.systemtests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.systemtests.harness.GatewayExtension;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.RawHttp2;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.WatchNodesRequest;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Tests how the console responds to HTTP/2 clients other than browsers, such as a node that connects to the wrong port
+ * or a client that sends malformed requests.
+ */
+class ConsoleNonBrowserClientsIT {
+    @RegisterExtension
+    static final GatewayExtension EXTENSION = GatewayExtension.with();
+
+    private final InProcessGateway gateway = EXTENSION.gateway();
+
+    @Test
+    void aGrpcClient_getsAnErrorThatNamesTheNodePort() throws Exception {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        "localhost", URI.create(gateway.consoleUrl()).getPort())
+                .sslContext(GrpcSslContexts.forClient()
+                        .trustManager(
+                                gateway.certs().dir().resolve("gateway/ca.pem").toFile())
+                        .build())
+                .build();
+        try {
+            var stub = GatewayServiceGrpc.newBlockingStub(channel).withDeadlineAfter(JvmSetup.TIMEOUT);
+            assertThatThrownBy(() -> stub.registerNode(RegisterNodeRequest.getDefaultInstance()))
+                    .isInstanceOfSatisfying(StatusRuntimeException.class, this::assertRefused);
+            assertThatThrownBy(() -> stub.watchNodes(WatchNodesRequest.getDefaultInstance())
+                            .next())
+                    .isInstanceOfSatisfying(StatusRuntimeException.class, this::assertRefused);
+        } finally {
+            assertThat(channel.shutdownNow().awaitTermination(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+        }
+    }
+
+    private void assertRefused(StatusRuntimeException error) {
+        assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+        assertThat(error.getStatus().getDescription())
+                .isEqualTo("this is the web console's port; nodes must connect to " + gateway.target());
+    }
+
+    /**
+     * Verifies that the console refuses a gRPC request without waiting for the request body. The response must be
+     * "Trailers-Only": a single HEADERS frame that ends the stream.
+     */
+    @Test
+    void aGrpcRequest_getsATrailersOnlyResponse_evenIfIncomplete() throws Exception {
+        try (RawHttp2 connection = RawHttp2.toConsole(gateway).begin()) {
+            connection
+                    .frame(
+                            RawHttp2.HEADERS,
+                            RawHttp2.END_HEADERS,
+                            1,
+                            RawHttp2.call("rollcall.v1.GatewayService/RegisterNode", Map.of()))
+                    .flush();
+            RawHttp2.Frame frame = connection.read();
+            while (frame.stream() != 1) {
+                frame = connection.read();
+            }
+            assertThat(frame.type()).isEqualTo(RawHttp2.HEADERS);
+            assertThat(frame.flags()).isEqualTo(RawHttp2.END_HEADERS | RawHttp2.END_STREAM);
+        }
+        try (RawHttp2 connection = RawHttp2.toConsole(gateway).begin()) {
+            connection
+                    .frame(
+                            RawHttp2.HEADERS,
+                            RawHttp2.END_HEADERS | RawHttp2.END_STREAM,
+                            1,
+                            RawHttp2.headerBlock(List.of(
+                                    Map.entry(":method", "POST"),
+                                    Map.entry(":scheme", "https"),
+                                    Map.entry(":path", "/any"),
+                                    Map.entry(":authority", "localhost"),
+                                    Map.entry("content-type", "application/grpc+proto"))))
+                    .flush();
+            assertThat(connection.awaitOutcome(1)).isEqualTo("UNIMPLEMENTED");
+            assertThat(connection.received())
+                    .contains(":status: 200", "content-type: application/grpc")
+                    .contains(
+                            "grpc-message: this is the web console's port; nodes must connect to " + gateway.target());
+        }
+    }
+
+    /** Verifies that malformed requests do not get Jetty's default error page, which lacks the security headers. */
+    @Test
+    void requestsRejectedByJetty_getTheUsualSecurityHeaders() throws Exception {
+        for (String path : List.of("/%zz", "/a/..;/b", "/" + "x".repeat(9_000))) {
+            try (RawHttp2 connection = RawHttp2.toConsole(gateway).begin()) {
+                connection
+                        .frame(
+                                RawHttp2.HEADERS,
+                                RawHttp2.END_HEADERS | RawHttp2.END_STREAM,
+                                1,
+                                RawHttp2.headerBlock(List.of(
+                                        Map.entry(":method", "GET"),
+                                        Map.entry(":scheme", "https"),
+                                        Map.entry(":path", path),
+                                        Map.entry(":authority", "localhost"))))
+                        .flush();
+                String outcome = connection.awaitOutcome(1);
+                assertThat(outcome).as(path).matches("HTTP [34]\\d\\d|reset|disconnected");
+                if (outcome.startsWith("HTTP")) {
+                    assertThat(connection.received())
+                            .contains("content-security-policy: default-src 'none'")
+                            .doesNotContainIgnoringCase("jetty");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.rollcall.systemtests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands in docs/getting-started.md, and verifies that each one prints the documented output. */
+class GettingStartedIT {
+
+    @Test
+    void everyCommand_printsTheDocumentedOutput(@TempDir Path dir) throws Exception {
+        try (Transcript transcript = new Transcript(dir, UnaryOperator.identity())) {
+            assertThat(transcript.run("docs/getting-started.md")).isEqualTo(7);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.rollcall.systemtests.docs;
+
+import static io.rollcall.server.testing.GeneratedDocs.header;
+import static io.rollcall.server.testing.GeneratedDocs.row;
+import static java.util.Comparator.comparing;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.server.testing.GeneratedDocs;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Verifies that the table in docs/reference/metrics.md matches the metrics that a running gateway exports. */
+class MetricsReferenceIT {
+    private static final Pattern METRIC = Pattern.compile("(?m)^# HELP (rollcall_\\w+) (.*)\n# TYPE \\1 (\\w+)\n(.*)");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
+
+    @Test
+    void reference_describesEveryMetric(@TempDir Path dir) throws Exception {
+        try (InProcessGateway gateway = InProcessGateway.start(dir)) {
+            // The rollcall_alarm metric is exported only while an alarm is active, so raise an alarm by loading an
+            // invalid configuration.
+            Files.writeString(gateway.certs().configuration(), "unknown: key");
+            gateway.sendSighup();
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_alarm{"));
+
+            Matcher metrics = METRIC.matcher(ConsoleHttp.scrape(gateway));
+            String rows = metrics.results()
+                    .sorted(comparing(metric -> metric.group(1)))
+                    .map(MetricsReferenceIT::describe)
+                    .collect(joining());
+            GeneratedDocs.check(
+                    "docs/reference/metrics.md", "metrics", header("Metric", "Type", "Labels", "Description") + rows);
+        }
+    }
+
+    private static String describe(MatchResult metric) {
+        String firstSample = metric.group(4);
+        String labels = LABEL.matcher(firstSample)
+                .results()
+                .map(label -> label.group(1))
+                .filter(label -> !label.equals("le")) // Every histogram has this label for its buckets.
+                .map(label -> "`" + label + "`")
+                .collect(joining(", "));
+        return row("`" + metric.group(1) + "`", metric.group(3), labels, metric.group(2));
+    }
+}

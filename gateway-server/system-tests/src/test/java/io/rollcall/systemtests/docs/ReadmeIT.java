@@ -1,0 +1,65 @@
+package io.rollcall.systemtests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that the commands and the sample program in README.md work as shown. */
+class ReadmeIT {
+    private static final Path README = Checkout.path("README.md");
+    private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?public class (\\w+).*?)```", Pattern.DOTALL);
+
+    @Test
+    @Tag("long")
+    void demoCommands_printTheDocumentedOutput(@TempDir Path dir) throws Exception {
+        // Any node can win the election, so ignore the "leader" marker when comparing the output.
+        try (Transcript transcript = new Transcript(dir, line -> line.replace(" leader ", " "))) {
+            assertThat(transcript.run("README.md")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void theSampleProgram_registersANode(@TempDir Path dir) throws Exception {
+        Matcher snippet = SNIPPET.matcher(Files.readString(README));
+        assertThat(snippet.find()).as("a Java class in README.md").isTrue();
+        Path source = Files.writeString(dir.resolve(snippet.group(2) + ".java"), snippet.group(1));
+        String classPath = Checkout.path("gateway-client/examples/demo/target/lib") + "/*";
+        int exitCode = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        null,
+                        null,
+                        "-proc:none",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "-d",
+                        dir.toString(),
+                        source.toString());
+        assertThat(exitCode).as("compiler exit code").isZero();
+
+        try (InProcessGateway gateway = InProcessGateway.start(dir);
+                ChildProcess node = ChildProcess.java(
+                        dir + ":" + classPath,
+                        snippet.group(2),
+                        List.of(
+                                gateway.target(),
+                                gateway.certs()
+                                        .namespace("alpha")
+                                        .nodeDirectory(1)
+                                        .toString()))) {
+            node.awaitLine("node 1 bootstraps the cluster");
+            assertThat(node.terminate()).isNotEqualTo(1);
+        }
+    }
+}

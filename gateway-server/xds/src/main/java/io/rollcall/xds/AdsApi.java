@@ -1,0 +1,49 @@
+package io.rollcall.xds;
+
+import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
+import io.rollcall.server.identity.grpc.CurrentCall;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.grpc.EncodedReplies;
+import io.rollcall.server.registry.grpc.EncodedReply;
+import io.rollcall.server.xds.XdsApi;
+import io.rollcall.server.xds.XdsContext;
+import io.rollcall.server.xds.XdsStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Implements the xDS v3 Aggregated Discovery Service (ADS) in its state-of-the-world variant. Incremental xDS is not
+ * supported. The caller's authenticated identity determines the namespace, and the caller receives only that
+ * namespace's nodes. This class is thread-safe.
+ */
+final class AdsApi implements XdsApi {
+    private final XdsContext context;
+    private final Map<NamespaceName, XdsNamespace> namespaces = new ConcurrentHashMap<>();
+
+    AdsApi(XdsContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public List<ServerServiceDefinition> services() {
+        return List.of(EncodedReplies.only(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
+                .bidiStream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(), this::open)
+                .build());
+    }
+
+    private StreamObserver<DiscoveryRequest> open(StreamObserver<EncodedReply> reply) {
+        NamespaceName namespace = CurrentCall.caller().namespace();
+        return AdsStream.open(
+                context, namespaces.computeIfAbsent(namespace, name -> new XdsNamespace(name, context)), reply);
+    }
+
+    @Override
+    public XdsStatus status(NamespaceName namespace) {
+        XdsNamespace state = namespaces.get(namespace);
+        return state == null ? XdsStatus.EMPTY : state.status();
+    }
+}

@@ -1,0 +1,13 @@
+package io.rollcall.xds;
+
+import io.rollcall.server.xds.XdsApi;
+import io.rollcall.server.xds.XdsContext;
+import io.rollcall.server.xds.XdsProvider;
+
+/** Provides the ADS implementation of {@link XdsApi}. Loaded by {@link java.util.ServiceLoader}. */
+public final class AdsProvider implements XdsProvider {
+    @Override
+    public XdsApi create(XdsContext context) {
+        return new AdsApi(context);
+    }
+}

@@ -1,0 +1,43 @@
+package io.rollcall.xds;
+
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Accumulates the time spent encoding resources on all threads, including encodings that are still in progress. This
+ * class is thread-safe.
+ */
+final class EncodingTime {
+    private final LongSupplier clock;
+    /**
+     * The sum of the end times of finished encodings, minus the sum of the start times of all encodings. {@link #nanos}
+     * uses the current time as the end time of each encoding that is still in progress.
+     */
+    private long sum;
+
+    private int inProgress;
+
+    /** @param clock the monotonic clock, in nanoseconds */
+    EncodingTime(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    <T> T measure(Supplier<T> encoding) {
+        add(-1);
+        try {
+            return encoding.get();
+        } finally {
+            add(1);
+        }
+    }
+
+    private synchronized void add(int sign) {
+        sum += sign * clock.getAsLong();
+        inProgress -= sign;
+    }
+
+    /** Returns the total encoding time so far, in nanoseconds. */
+    synchronized long nanos() {
+        return sum + inProgress * clock.getAsLong();
+    }
+}

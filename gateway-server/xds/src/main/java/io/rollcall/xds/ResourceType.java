@@ -1,0 +1,53 @@
+package io.rollcall.xds;
+
+import io.rollcall.server.error.Refusal;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * The supported xDS resource types, in the order in which updates are sent. Referenced resources come before the
+ * resources that refer to them (see "Eventual consistency considerations" in the xDS protocol documentation).
+ */
+enum ResourceType {
+    CLUSTERS("envoy.config.cluster.v3.Cluster", true),
+    ENDPOINTS("envoy.config.endpoint.v3.ClusterLoadAssignment", false),
+    LISTENERS("envoy.config.listener.v3.Listener", true),
+    ROUTES("envoy.config.route.v3.RouteConfiguration", false);
+
+    private static final String PREFIX = "type.googleapis.com/";
+
+    private final String url;
+    private final boolean requiresFullState;
+
+    ResourceType(String messageType, boolean requiresFullState) {
+        this.url = PREFIX + messageType;
+        this.requiresFullState = requiresFullState;
+    }
+
+    /** @throws io.rollcall.server.error.RefusedException if the type URL is not supported */
+    static ResourceType of(String url) {
+        return Arrays.stream(values())
+                .filter(type -> type.url.equals(url))
+                .findFirst()
+                .orElseThrow(() -> Refusal.BAD_FIELD.because("type_url: unsupported type (expected: one of "
+                        + Arrays.stream(values()).map(ResourceType::url).collect(Collectors.joining(", ")) + ")"));
+    }
+
+    String url() {
+        return url;
+    }
+
+    /** Returns the name that is used in the audit log and the console. */
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns whether every response must contain all subscribed resources of this type, so that an absent resource
+     * counts as deleted.
+     */
+    boolean requiresFullState() {
+        return requiresFullState;
+    }
+}
