@@ -2,9 +2,11 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder>
-      <!-- %replace removes line breaks from messages, which prevents forged log lines. -->
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %replace(%msg){'[\r\n]+', ' | '}%n%ex</pattern>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="io.rollcall.server.LogLayout">
+        <!-- %replace keeps each message on one line. -->
+        <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %replace(%msg){'[\r\n]+', ' | '}%n%ex</pattern>
+      </layout>
     </encoder>
   </appender>
   <logger name="io.rollcall" level="INFO"/>

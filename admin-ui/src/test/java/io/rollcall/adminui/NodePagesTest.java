@@ -357,6 +357,18 @@ class NodePagesTest extends ConsoleTest {
     }
 
     @Test
+    void aReasonWithControlCharacters_isRefused() {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
+        String path = "/namespaces/alpha/nodes/2/remove";
+        for (int control : new int[] {0x1B, '\n', 0x7F, 0x9B, 0x2028, 0x202E, 0x2066}) {
+            HttpResponse<String> refused = act(path, "a" + Character.toString(control) + "b");
+            assertThat(refused.statusCode()).as("U+%04X", control).isEqualTo(422);
+            assertThat(refused.body()).contains("Remove the control characters");
+        }
+        assertThat(act(path, "défaut 故障 \u0645\u06CC\u200C\u0631").statusCode()).isEqualTo(303);
+    }
+
+    @Test
     void refusedReset_showsTheReason() {
         fixture.backend.putNamespace("alpha", 7, nodes(3));
         HttpResponse<String> refused = act("/namespaces/alpha/reset", "moved");

@@ -10,6 +10,7 @@ import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.text.Printable;
 import java.io.IOException;
 
 /**
@@ -49,6 +50,10 @@ public final class ActionPage {
             refuse(ctx, form, "Enter a reason of 1 to " + MAX_REASON_LENGTH + " characters for the audit log.");
             return;
         }
+        if (!reason.codePoints().allMatch(ActionPage::isAllowedInReason)) {
+            refuse(ctx, form, "Remove the control characters and invisible characters from the reason.");
+            return;
+        }
         Viewer viewer = Viewer.of(ctx);
         Actor actor = new Actor(viewer.name(), ctx.req().getRemoteAddr());
         UserAction recorded = new UserAction(
@@ -83,5 +88,10 @@ public final class ActionPage {
     private static String reason(Context ctx) {
         String input = ctx.formParam("reason");
         return input == null ? "" : input.strip();
+    }
+
+    /** The zero-width joiner and non-joiner are allowed, because Persian and Indic scripts need them. */
+    private static boolean isAllowedInReason(int codePoint) {
+        return Printable.isPrintable(codePoint) || codePoint == 0x200C || codePoint == 0x200D;
     }
 }

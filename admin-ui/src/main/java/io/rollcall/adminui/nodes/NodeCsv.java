@@ -4,8 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.page.Parameters;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -14,11 +17,16 @@ import java.util.stream.Stream;
  *
  * <p>Spreadsheets evaluate a cell as a formula if it starts with a character such as "=", and nodes can choose the
  * values that are exported. To prevent CSV injection, such cells are prefixed with an apostrophe, which marks them as
- * text.
+ * text. A reader that splits at semicolons or tabs, or ignores quotes, also starts cells inside the JSON. A formula
+ * character at such a position is written as a JSON escape, so the JSON keeps its value.
  */
 public final class NodeCsv {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FORMULA_PREFIXES = "=+-@\t\r";
+
+    /** A possible separator, any spaces and quotes, and a formula character, which may be in its full-width form. */
+    private static final Pattern EMBEDDED_FORMULA =
+            Pattern.compile("([,;\\t\\v][\\p{Zs}\"]*+)([-=+@\\uFF0D\\uFF1D\\uFF0B\\uFF20])");
 
     private NodeCsv() {}
 
@@ -59,9 +67,14 @@ public final class NodeCsv {
 
     private static String cell(String text) {
         String safe = !text.isEmpty() && FORMULA_PREFIXES.indexOf(text.charAt(0)) >= 0 ? "'" + text : text;
+        safe = EMBEDDED_FORMULA.matcher(safe).replaceAll(NodeCsv::escapeFormula);
         return safe.chars().anyMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r')
                 ? '"' + safe.replace("\"", "\"\"") + '"'
                 : safe;
+    }
+
+    private static String escapeFormula(MatchResult formula) {
+        return "$1\\\\u" + HexFormat.of().toHexDigits(formula.group(2).charAt(0));
     }
 
     private static String json(Object value) {

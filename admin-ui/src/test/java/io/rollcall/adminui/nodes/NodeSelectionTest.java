@@ -2,8 +2,10 @@ package io.rollcall.adminui.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -75,6 +77,17 @@ class NodeSelectionTest {
                 .contains("1,active,false,false,\"'=HYPERLINK(\"\"x\"\")\",5000,\"[\"\"a,b\"\"]\","
                         + "\"{\"\"note\"\":\"\"=1+1\\n\\\"\"quoted\\\"\"\"\"}\",")
                 .endsWith("\r\n");
+    }
+
+    @Test
+    void csv_hasNoFormula_atAnySeparator_andTheJsonKeepsItsValue() throws IOException {
+        List<String> values = List.of(";=1+1;", "a, @b", "\t+1", "-1", ";;-2", ";\uFF1D1", "\u2028=1");
+        String csv = NodeCsv.of(List.of(node(1, "10.0.0.1", NodeState.ACTIVE, 1, values, Map.of("k;=1", ",=2"))));
+
+        assertThat(csv.split("[,;\t\u2028]")).noneMatch(cell -> cell.matches("(?s)[ \"]*[-=+@\uFF1D].*"));
+        String capabilities =
+                csv.substring(csv.indexOf('['), csv.indexOf(']') + 1).replace("\"\"", "\"");
+        assertThat(new ObjectMapper().readValue(capabilities, String[].class)).containsExactlyElementsOf(values);
     }
 
     private static List<Integer> ids(NodeQuery query) {

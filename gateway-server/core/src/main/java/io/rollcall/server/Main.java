@@ -40,6 +40,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        LogLayout.applyToJavaLogging(java.util.logging.Logger.getLogger(""));
         run(arguments, Gateway::start);
     }
 

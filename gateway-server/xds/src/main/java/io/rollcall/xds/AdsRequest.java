@@ -2,7 +2,7 @@ package io.rollcall.xds;
 
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.rollcall.server.error.Refusal;
-import io.rollcall.server.identity.Quoted;
+import io.rollcall.text.Printable;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,7 +43,7 @@ record AdsRequest(ResourceType type, List<String> names, boolean hasNonce, Optio
                 validateNames(request.getResourceNamesList()),
                 !request.getResponseNonce().isEmpty(),
                 request.hasErrorDetail()
-                        ? Optional.of(Quoted.sanitize(request.getErrorDetail().getMessage(), MAX_ERROR_DETAIL_LENGTH))
+                        ? Optional.of(Printable.line(request.getErrorDetail().getMessage(), MAX_ERROR_DETAIL_LENGTH))
                         : Optional.empty());
     }
 

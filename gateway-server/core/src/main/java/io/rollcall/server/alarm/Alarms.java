@@ -1,6 +1,7 @@
 package io.rollcall.server.alarm;
 
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.text.Printable;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +38,12 @@ public final class Alarms {
      */
     public synchronized boolean raise(Alarm.Subject subject, String problem, String consequence, String remedy) {
         Alarm before = current.get(subject);
-        Alarm updated =
-                new Alarm(subject, problem, consequence, remedy, before == null ? clock.instant() : before.since());
+        Alarm updated = new Alarm(
+                subject,
+                printable(problem),
+                printable(consequence),
+                printable(remedy),
+                before == null ? clock.instant() : before.since());
         if (updated.equals(before)) {
             return false;
         }
@@ -73,6 +78,11 @@ public final class Alarms {
     /** Returns all active alarms in no particular order. */
     public List<Alarm> all() {
         return List.copyOf(current.values());
+    }
+
+    /** An alarm may quote untrusted text, such as the name of a CA or the message of an exception. */
+    private static String printable(String text) {
+        return Printable.line(text.replace('\n', ' '));
     }
 
     private static String name(Alarm.Subject subject) {

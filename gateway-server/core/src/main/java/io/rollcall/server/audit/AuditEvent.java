@@ -1,6 +1,7 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.text.Printable;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * omitted. One thread builds an event and then hands it off.
  *
  * <p>Values are strings, numbers, booleans, or lists or maps of these. Strings are truncated to
- * {@value #MAX_STRING_LENGTH} characters, because some of them are supplied by untrusted callers.
+ * {@value #MAX_STRING_LENGTH} characters and made {@link Printable}, because untrusted callers supply some of them.
  */
 final class AuditEvent {
     static final int MAX_STRING_LENGTH = 300;
@@ -120,7 +121,7 @@ final class AuditEvent {
     }
 
     static String truncate(String text) {
-        return text.length() <= MAX_STRING_LENGTH ? text : text.substring(0, MAX_STRING_LENGTH) + "…";
+        return Printable.line(text.length() <= MAX_STRING_LENGTH ? text : text.substring(0, MAX_STRING_LENGTH) + "…");
     }
 
     /** Returns the time of the event, truncated to milliseconds as in the log. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.identity;
 
+import io.rollcall.text.Printable;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateEncodingException;
@@ -22,8 +23,7 @@ public record CertificateInfo(
     public static CertificateInfo of(X509Certificate certificate) {
         return new CertificateInfo(
                 PresentedCertificate.subject(certificate),
-                PresentedCertificate.printable(
-                        certificate.getIssuerX500Principal().getName(), MAX_NAME_LENGTH),
+                Printable.line(certificate.getIssuerX500Principal().getName(), MAX_NAME_LENGTH),
                 CallIdentity.serial(certificate),
                 fingerprint(certificate),
                 certificate.getNotBefore().toInstant(),

@@ -1,5 +1,6 @@
 package io.rollcall.server.identity;
 
+import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
@@ -49,8 +50,7 @@ public final class CertificateStrength {
                 : STRONG.matcher(name).matches();
         return isStrong
                 ? Optional.empty()
-                : Optional.of("is signed with " + PresentedCertificate.printable(algorithm, 40)
-                        + " (expected: SHA-256 or better)");
+                : Optional.of("is signed with " + Printable.line(algorithm, 40) + " (expected: SHA-256 or better)");
     }
 
     /** Returns the hash algorithm from the RSASSA-PSS parameters. The default is SHA-1 (RFC 8017 §A.2.3). */

@@ -1,6 +1,7 @@
 package io.rollcall.server.identity;
 
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.text.Printable;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,23 +24,14 @@ public record PresentedCertificate(
      */
     static PresentedCertificate of(X509Certificate certificate, @Nullable SpiffeId claimedId, boolean isServed) {
         return new PresentedCertificate(
-                claimedId == null ? "" : printable(claimedId.toString(), MAX_NAME_LENGTH),
+                claimedId == null ? "" : Printable.line(claimedId.toString(), MAX_NAME_LENGTH),
                 claimedId != null && isServed ? claimedId.caller().namespace() : null,
                 subject(certificate),
-                printable(certificate.getIssuerX500Principal().getName(), MAX_NAME_LENGTH),
-                printable(CallIdentity.serial(certificate), MAX_SERIAL_LENGTH));
+                Printable.line(certificate.getIssuerX500Principal().getName(), MAX_NAME_LENGTH),
+                Printable.line(CallIdentity.serial(certificate), MAX_SERIAL_LENGTH));
     }
 
     static String subject(X509Certificate certificate) {
-        return printable(certificate.getSubjectX500Principal().getName(), MAX_NAME_LENGTH);
-    }
-
-    /**
-     * Truncates the text and replaces control and formatting characters with question marks. Such characters could
-     * split a log line or make it display from right to left.
-     */
-    static String printable(String text, int maxLength) {
-        String truncated = text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
-        return truncated.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}\\p{Co}\\p{Cs}]", "?");
+        return Printable.line(certificate.getSubjectX500Principal().getName(), MAX_NAME_LENGTH);
     }
 }

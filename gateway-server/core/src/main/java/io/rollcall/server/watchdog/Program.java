@@ -1,5 +1,6 @@
 package io.rollcall.server.watchdog;
 
+import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -43,7 +44,7 @@ public final class Program {
 
     /** Prints the message to standard error and exits the process. */
     public static void exit(String message, int exitCode) {
-        System.err.println(message);
+        System.err.println(Printable.lines(message));
         System.exit(exitCode);
     }
 

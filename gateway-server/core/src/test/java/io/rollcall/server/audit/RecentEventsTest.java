@@ -145,6 +145,17 @@ class RecentEventsTest extends AuditTrailFixture {
                         .toList());
     }
 
+    @Test
+    void controlCharacters_reachNeitherTheAuditLogNorTheConsole() throws Exception {
+        trail.record(List.of(refusal("alpha", 1).with("message", "a\u001B\u007F\u009B\u2028\u202Eé")));
+
+        assertThat(directory.all())
+                .last()
+                .satisfies(line -> assertThat(line.get("message").asText()).isEqualTo("a?????é"));
+        assertThat(trail.recent().find(EventQuery.newest(1)).events().get(0).message())
+                .isEqualTo("a?????é");
+    }
+
     private AuditEvent refusal(String namespace, int number) {
         return AuditEvent.of(clock.instant(), Kind.REFUSAL)
                 .in(new NamespaceName(namespace))

@@ -1,0 +1,60 @@
+package io.rollcall.text;
+
+import java.util.function.IntPredicate;
+
+/**
+ * Replaces each character that could mislead a terminal, a log parser or a reader with a question mark. These are the
+ * control characters (C0, C1 and DEL), line and paragraph separators, invisible formatting characters such as
+ * bidirectional overrides, and code points that are not characters.
+ */
+public final class Printable {
+    private Printable() {}
+
+    /** Returns the text as one printable line. */
+    public static String line(String text) {
+        return retain(text, Printable::isPrintable);
+    }
+
+    /** Like {@link #line(String)}, but truncates the text to {@code maxLength} code points and an ellipsis. */
+    public static String line(String text, int maxLength) {
+        boolean isTooLong = text.length() > maxLength && text.codePointCount(0, text.length()) > maxLength;
+        return line(isTooLong ? text.substring(0, text.offsetByCodePoints(0, maxLength)) + "…" : text);
+    }
+
+    /** Like {@link #line(String)}, but keeps line feeds and tabs, for text such as a stack trace. */
+    public static String lines(String text) {
+        return retain(text, c -> c == '\n' || c == '\t' || isPrintable(c));
+    }
+
+    private static String retain(String text, IntPredicate isAllowed) {
+        if (isPrintableAscii(text)) {
+            return text;
+        }
+        StringBuilder result = new StringBuilder(text.length());
+        text.codePoints().forEach(c -> result.appendCodePoint(isAllowed.test(c) ? c : '?'));
+        return result.toString();
+    }
+
+    /** Recognizes the common case without allocating, because every field of every audit event is checked. */
+    private static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public static boolean isPrintable(int codePoint) {
+        return switch (Character.getType(codePoint)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR,
+                    Character.SURROGATE,
+                    Character.PRIVATE_USE,
+                    Character.UNASSIGNED -> false;
+            default -> true;
+        };
+    }
+}
