@@ -71,13 +71,38 @@ class LegacyClientTest(LegacyCase):
             eventually(lambda before=before: client.last_heartbeat > before, "a heartbeat", within(0.9))
 
     def test_discover_cluster(self):
-        first = self.legacy(1).discover_cluster(1, "10.0.0.1", 5000, ["raft"])
-        second = self.legacy(2).discover_cluster(2, "10.0.0.2", 5000, ["raft"], {"a": "b"})
-        is_bootstrap, nodes, leader, version = second
-        self.assertEqual((True, {}), first[:2])
-        self.assertEqual((False, [1], 1), (is_bootstrap, list(nodes), leader["node_id"]))
-        self.assertEqual(NODE, set(nodes[1]))
-        self.assertGreater(version, first[3])
+        is_bootstrap, first = self.legacy(1).discover_cluster(1, "10.0.0.1", 5000, ["raft"], {"gpus": 2, 7: None})
+        self.assertEqual((True, []), (is_bootstrap, first["nodes"]))
+
+        is_bootstrap, cluster_info = self.legacy(2).discover_cluster(2, "10.0.0.2", 5000, ["raft"])
+        self.assertIs(False, is_bootstrap)
+        self.assertEqual({"nodes", "leader", "registry_version"}, set(cluster_info))
+        peers = [f"{node['ip_address']}:{node['port']}" for node in cluster_info["nodes"]]
+        self.assertEqual(["10.0.0.1:5000"], peers)
+        self.assertEqual(NODE, set(cluster_info["nodes"][0]))
+        self.assertEqual({"gpus": "2", "7": "None"}, cluster_info["nodes"][0]["metadata"])
+        self.assertEqual(1, cluster_info["leader"]["node_id"])
+        self.assertGreater(cluster_info["registry_version"], first["registry_version"])
+
+    def test_unregister_node_and_force_close(self):
+        client, other = self.legacy(1), self.legacy(2)
+        self.assertIs(False, client.unregister_node(), "the node is not registered yet")
+        for arguments in ((), (1,)):
+            client.register_node(1, "10.0.0.1", 5000, [])
+            self.assertIs(True, client.unregister_node(*arguments))
+            self.assertEqual(([], False), (other.get_nodes(), client.is_registered))
+        client.register_node(1, "10.0.0.1", 5000, [])
+        self.assertIsNone(client.force_close())
+        self.assertEqual((False, False), (client.is_registered, client.heartbeat_running))
+        self.assertEqual([1], [node["node_id"] for node in other.get_nodes()])
+
+    def test_argument_of_the_wrong_type_fails_without_raising(self):
+        client = self.legacy(1)
+        failed = client.on_registration_failure = mock.Mock()
+        self.assertIsNone(client.register_node(1, "10.0.0.1", 5000, "raft"))
+        self.assertIn("capabilities", failed.call_args[0][0])
+        client.register_node(1, "10.0.0.1", 5000, [])
+        self.assertEqual((False, False), (client.update_leader("1"), client.remove_node("2")))
 
     def test_requests_return_the_legacy_values(self):
         client, other = self.legacy(1), self.legacy(2)
@@ -214,12 +239,13 @@ class LegacyDiscoveryTest(LegacyCase):
         info = two.get_discovery_info()
         self.assertEqual((False, True), (info["is_bootstrap"], info["gateway_available"]))
         self.assertEqual({"nodes", "leader", "registry_version"}, set(info["cluster_info"]))
-        self.assertEqual([1], list(info["cluster_info"]["nodes"]))
+        self.assertEqual([1], [node["node_id"] for node in info["cluster_info"]["nodes"]])
         self.assertEqual([2], [node["node_id"] for node in one.get_cluster_nodes()])
         self.assertIs(True, one.update_gateway_leader(2))
         self.assertEqual(2, one.get_cluster_leader()["node_id"])
-        self.assertIs(True, one.register_with_gateway(1, "10.0.0.9", 5000, ["raft"], {}))
+        self.assertIs(True, one.register_with_gateway(1, "10.0.0.9", 5000, ["raft"], {"round": 7}))
         self.assertEqual("10.0.0.9", two.get_cluster_nodes()[0]["ip_address"])
+        self.assertEqual({"round": "7"}, two.get_cluster_nodes()[0]["metadata"])
         self.assertIsNone(one.shutdown_gateway_discovery())
         self.assertEqual((None, None, {}), (one.gateway_client, one.discovery_info, one.get_discovery_info()))
 
@@ -236,6 +262,23 @@ class LegacyDiscoveryTest(LegacyCase):
         self.assertIs(False, node.initialize_gateway_discovery(*address, **options))
         error = failed.call_args[0][0]
         self.assertIn("node_id: 2 (expected: 1", error)
-        expected = {"is_bootstrap": False, "cluster_info": {}, "gateway_available": False, "error": error}
+        cluster_info = {"nodes": [], "leader": None}
+        expected = {"is_bootstrap": False, "cluster_info": cluster_info, "gateway_available": False, "error": error}
         self.assertEqual(expected, node.get_discovery_info())
         self.assertFalse(node.is_bootstrap_node())
+
+    def test_mixin_works_if_its_constructor_is_not_called(self):
+        class MixinLast(Node, GRPCGatewayDiscoveryMixin):
+            pass
+
+        node = MixinLast("x")
+        self.assertEqual(([], False), (node.get_cluster_nodes(), node.is_bootstrap_node()))
+        node.shutdown_gateway_discovery()
+
+    def test_second_initialization_shuts_down_the_first_client(self):
+        node = self.start_node(1)
+        first = node.gateway_client
+        self.addCleanup(first.shutdown)
+        address = ("localhost", self.shared().port, 1, "10.0.0.1", 5000, [])
+        self.assertIs(True, node.initialize_gateway_discovery(*address, credentials=str(self.node(1))))
+        self.assertFalse(first.heartbeat_running)

@@ -2,6 +2,7 @@
 
 import base64
 import os
+import pickle
 import shutil
 import subprocess
 import tempfile
@@ -9,7 +10,7 @@ import unittest
 from pathlib import Path
 
 from harness import untrusted_files, needs
-from rollcall import Credentials, CredentialsError, GatewayClient
+from rollcall import Credentials, CredentialsError, GatewayClient, GatewayError
 from rollcall._connections import address, canonical, preference_order
 from rollcall._credentials import Token
 
@@ -52,6 +53,17 @@ class PreferenceTest(unittest.TestCase):
         self.assertEqual(preference_order(self.TARGETS, "x"), preference_order(self.TARGETS[::-1], "x"))
 
 
+class ErrorTest(unittest.TestCase):
+    def test_errors_survive_pickling(self):
+        for error in (GatewayError("refused", "UNAVAILABLE", "NOT_OWNER", 1.5, False), CredentialsError("no file")):
+            copy = pickle.loads(pickle.dumps(error))
+            self.assertEqual((type(error), str(error), vars(error)), (type(copy), str(copy), vars(copy)))
+
+    def test_control_characters_from_a_server_are_escaped(self):
+        error = GatewayError("CA 'Zürich\x1b[1m\r\n\x9b\u202e'", "UNAVAILABLE")
+        self.assertEqual(r"CA 'Zürich\x1b[1m\r\n\x9b\u202e'", str(error))
+
+
 class CredentialsTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -76,6 +88,17 @@ class CredentialsTest(unittest.TestCase):
     def test_development_directory_falls_back_to_the_shared_ca(self):
         with GatewayClient("localhost:1", self.files.node(2, "beta")) as client:
             self.assertEqual(("beta", 2), (client.namespace, client.node_id))
+
+    def test_kubernetes_file_names_are_accepted(self):
+        names = {"cert.pem": "tls.crt", "key.pem": "tls.key", "ca.pem": "ca.crt"}
+        for name, alternative in names.items():
+            shutil.copy(self.directory / name, self.directory / alternative)
+        files = Credentials.from_directory(self.directory)
+        self.assertEqual(list(names), [files.certificate.name, files.key.name, files.ca_certificates.name])
+        for name in names:
+            os.remove(self.directory / name)
+        with self.client() as client:
+            self.assertEqual(1, client.node_id)
 
     def test_trailing_newline_in_the_token_file_is_ignored(self):
         token = self.directory / "token.jwt"

@@ -1,6 +1,9 @@
 """Tests sessions against a running gateway: registration, termination, leader reports and unary heartbeats."""
 
+import os
+import threading
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import grpc
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
@@ -125,6 +128,100 @@ class SessionTest(GatewayCase):
             self._assert_stays_registered(proxy)
             self.assertLessEqual(proxy.streams, 4)
 
+    def test_forked_process_can_neither_use_nor_close_the_client(self):
+        client = self.client(1, self.shared().target)
+        session = client.register("10.0.0.1", 5000)
+        watch = client.watch()
+        changes = iter(watch)
+        next(changes)
+        session.update(metadata={"round": "1"})
+        with _as_forked_process():
+            for call in (
+                client.nodes,
+                client.watch,
+                lambda: client.register("10.0.0.1", 5000),
+                session.heartbeat,
+                session.update,
+                session.mark_joined,
+                lambda: session.report_leader(1),
+                lambda: setattr(session, "heartbeat_interval", 1),
+                lambda: next(changes),
+            ):
+                self.assertRaisesRegex(RuntimeError, "create a new client in this process", call)
+            for resource in (watch, session, client):
+                resource.close()
+        self.assertIs(SessionState.REGISTERED, session.state)
+        self.assertTrue(session.heartbeat())
+        self.assertIn(1, next(iter(watch)).view.nodes)
+
+    def test_details_of_the_wrong_type_are_refused_by_name(self):
+        client = self.client(1, self.shared().target)
+        with self.assertRaisesRegex(TypeError, "capabilities: 'raft'"):
+            client.register("10.0.0.1", 5000, "raft")
+        session = client.register("10.0.0.1", 5000, ["raft"], {"round": "6"})
+        for details, message in (
+            ({"metadata": {"round": 7}}, r"metadata\['round'\]: int"),
+            ({"metadata": {7: "round"}}, "metadata key: int"),
+            ({"capabilities": "raft"}, "capabilities: 'raft'"),
+            ({"capabilities": [7]}, "capability: int"),
+            ({"address": "10.0.0.1:5000"}, "address: '10.0.0.1:5000'"),
+            ({"address": ("10.0.0.1", "5000")}, "port: str"),
+        ):
+            self.assertRaisesRegex(TypeError, message, session.update, **details)
+            session.update()
+        (node,) = client.nodes()
+        self.assertEqual((5000, ("raft",), {"round": "6"}), (node.port, node.capabilities, node.metadata))
+
+    def test_update_that_exceeds_the_metadata_quota_is_discarded(self):
+        client = self.client(1, self.shared().target)
+        session = client.register("10.0.0.1", 5000, metadata={"round": "6"})
+        refusal = GatewayError("quota exceeded", "RESOURCE_EXHAUSTED", "TOO_MUCH_METADATA")
+        with mock.patch.object(session, "_register", side_effect=refusal), self.assertRaises(GatewayError):
+            session.update(metadata={"round": "7"})
+        session.update()
+        self.assertEqual({"round": "6"}, client.nodes()[0].metadata)
+
+    def test_invalid_update_during_an_outage_does_not_prevent_the_next_registration(self):
+        gateway = self.shared()
+        relay = self.relay(gateway)
+        session = self.client(1, relay.target).register("10.0.0.1", 5000)
+        relay.cut()
+        with self.assertRaises(GatewayError) as raised:
+            session.update(address=("10.0.0.1", 70000))
+        self.assertTrue(raised.exception.is_transient)
+        epoch = self.operator(gateway).reset_bootstrap("test", force=True).epoch
+        relay.restore()
+        eventually(lambda: session.registration.revision.epoch == epoch, "the node is registered again")
+        self.assertEqual([5000], [node.port for node in self.operator(gateway).nodes()])
+
+    @long_form
+    def test_first_reply_is_lost_and_the_session_expires_before_the_retry(self):
+        gateway = self.shared(SHORT_LEASES)
+        stats = self.operator(gateway).stats
+        session = self._register_with_lost_reply(
+            gateway, lambda: eventually(lambda: stats().active_nodes == 0, "the lease has expired")
+        )
+        self.assertTrue(session.is_bootstrap)
+
+    def test_first_reply_is_lost_and_the_node_is_removed_before_the_retry(self):
+        operator = self.operator(self.shared())
+        with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION"):
+            self._register_with_lost_reply(self.shared(), lambda: operator.remove(1))
+        self.assertEqual([], operator.nodes())
+
+    def _register_with_lost_reply(self, gateway, before_retry):
+        client = self.client(1, gateway.target)
+        call = client._calls.call
+
+        def lose_reply(*arguments):
+            client._calls.call = call
+            call(*arguments)
+            before_retry()
+            raise GatewayError("the reply was lost", "UNAVAILABLE")
+
+        client._calls.call = lose_reply
+        return client.register("10.0.0.1", 5000, timeout=TIMEOUT)
+
     def _assert_stays_registered(self, proxy):
         session = self.client(1, proxy.target).register("10.0.0.1", 5000)
         incarnation = session.registration.incarnation
@@ -132,6 +229,12 @@ class SessionTest(GatewayCase):
         eventually(lambda: proxy.calls.count("Heartbeat") > 5, "heartbeats are sent as unary calls")
         self.assertIs(SessionState.REGISTERED, session.state)
         self.assertEqual((incarnation, None), (session.registration.incarnation, session.disconnected_since))
+
+
+def _as_forked_process():
+    """Changes the process id that the calling thread sees. The other threads play the parent process."""
+    pid, child = os.getpid(), threading.current_thread()
+    return mock.patch("os.getpid", lambda: pid + 1 if threading.current_thread() is child else pid)
 
 
 class _Proxy(grpc.GenericRpcHandler):

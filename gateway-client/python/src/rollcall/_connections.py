@@ -2,6 +2,7 @@
 
 import hashlib
 import logging
+import os
 import random
 import threading
 from datetime import datetime
@@ -138,6 +139,7 @@ class Connections:
     """Opens connections on demand, using the current content of the credential files. Thread-safe."""
 
     def __init__(self, targets: List[str], credentials: Credentials, server_name: Optional[str]) -> None:
+        self._creator_pid = os.getpid()
         self._credentials = credentials
         self._server_name = server_name
         self._token = Token(credentials.token)
@@ -173,6 +175,22 @@ class Connections:
     def certificate_expires_at(self) -> datetime:
         return self._material.not_after
 
+    @property
+    def is_inherited(self) -> bool:
+        """Whether this process is a fork of the process that created the client.
+
+        A forked process shares its parent's sockets and sessions, but has none of the threads. Check this property
+        before acquiring a lock, because a lock that another thread held during the fork is never released.
+        """
+        return os.getpid() != self._creator_pid
+
+    def require_own_process(self) -> None:
+        if self.is_inherited:
+            raise RuntimeError(
+                f"this client belongs to process {self._creator_pid} and cannot be used after a fork;"
+                " create a new client in this process"
+            )
+
     def set_health_check(self, health_check: Callable[[Connection], bool]) -> None:
         """Sets the function that tests whether the first-choice address has recovered after a failover."""
         self._health_check = health_check
@@ -182,6 +200,7 @@ class Connections:
 
     def preferred(self) -> Connection:
         """Returns the connection for the next call, to be used in a ``with`` block. Raises ValueError after close()."""
+        self.require_own_process()
         with self._lock:
             if self._is_closed:
                 raise ValueError("the client is closed")

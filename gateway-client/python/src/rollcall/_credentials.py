@@ -67,13 +67,19 @@ class Credentials:
     ) -> "Credentials":
         """Returns credentials that use ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` in the directory.
 
-        If there is no ``ca.pem``, falls back to ``../../gateway/ca.pem``, which ``scripts/dev-certs`` writes.
+        If a PEM file is missing, its name in a Kubernetes TLS secret is tried: ``tls.crt``, ``tls.key`` or ``ca.crt``.
+        If there is no CA file, falls back to ``../../gateway/ca.pem``, which ``scripts/dev-certs`` writes.
         """
         base = Path(directory).absolute()
         if ca_certificates is None:
             shared = base.parent.parent / "gateway" / "ca.pem"
-            ca_certificates = shared if shared.exists() and not (base / "ca.pem").exists() else base / "ca.pem"
-        return cls(base / "cert.pem", base / "key.pem", Path(ca_certificates), base / "token.jwt")
+            ca_certificates = _first_existing(base / "ca.pem", base / "ca.crt", shared)
+        return cls(
+            _first_existing(base / "cert.pem", base / "tls.crt"),
+            _first_existing(base / "key.pem", base / "tls.key"),
+            Path(ca_certificates),
+            base / "token.jwt",
+        )
 
     def read(self) -> TlsMaterial:
         """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
@@ -154,6 +160,11 @@ class Token:
     def expires_at(self) -> Optional[datetime]:
         """The expiry time of the most recently used token, or None if the token has no valid ``exp`` claim."""
         return self._expires_at
+
+
+def _first_existing(*paths: Path) -> Path:
+    """Returns the first path that exists. If none does, returns the first path, so that the error names that file."""
+    return next((path for path in paths if os.path.exists(path)), paths[0])
 
 
 def _expiry(jwt: str) -> Optional[datetime]:

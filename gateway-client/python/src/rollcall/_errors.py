@@ -1,7 +1,7 @@
 """The exceptions that the client raises. Their messages never contain a credential."""
 
 from pathlib import Path
-from typing import Any, Dict, Optional
+from typing import Any, Dict, Optional, Tuple
 
 import grpc
 
@@ -39,11 +39,16 @@ class GatewayError(Exception):
         retry_after: Optional[float] = None,
         is_transient: Optional[bool] = None,
     ) -> None:
-        super().__init__(message)
+        # The message can quote an untrusted server, such as the name of its CA, and is likely to reach a terminal.
+        super().__init__("".join(c if c.isprintable() else ascii(c)[1:-1] for c in message))
         self.code = code
         self.reason = reason
         self.retry_after = retry_after
         self.is_transient = code in _TRANSIENT if is_transient is None else is_transient
+
+    def __reduce__(self) -> Tuple[Any, ...]:
+        # By default, unpickling would pass only the message to the constructor.
+        return type(self), (str(self), self.code), vars(self)
 
     @property
     def needs_intervention(self) -> bool:

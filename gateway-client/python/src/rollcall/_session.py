@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Callable, List, Mapping, Optional, Sequence, Set, Tuple, Union
 
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, UPDATE_LEADER, Calls
+from ._description import NodeDescription
 from ._errors import CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
 from ._model import LeaderReport, Node, Registration, Revision
@@ -89,18 +90,15 @@ class NodeSession:
         self,
         calls: Calls,
         node_id: int,
-        address: Tuple[str, int],
-        capabilities: Sequence[str],
-        metadata: Mapping[str, str],
+        description: NodeDescription,
         member_of_epoch: int,
         listener: SessionListener,
         on_end: Callable[["NodeSession"], None],
     ) -> None:
         self._calls = calls
         self._node_id = node_id
-        self._address = address
-        self._capabilities = list(capabilities)
-        self._metadata = dict(metadata)
+        self._description = description
+        self._accepted_description = description  # Differs from _description after an update failed transiently.
         self._member_of_epoch = member_of_epoch
         self._listener = listener
         self._on_end = on_end
@@ -158,10 +156,12 @@ class NodeSession:
 
         Defaults to the interval that the gateway specifies. A shorter value can be set; a longer value has no effect.
         """
-        return max(_MIN_HEARTBEAT_INTERVAL, min(self._interval_override, self.registration.heartbeat_interval))
+        specified = _MAX_REGISTER_BACKOFF if self._registration is None else self._registration.heartbeat_interval
+        return max(_MIN_HEARTBEAT_INTERVAL, min(self._interval_override, specified))
 
     @heartbeat_interval.setter
     def heartbeat_interval(self, seconds: float) -> None:
+        self._calls.connections.require_own_process()
         self._interval_override = seconds
         with self._wake:
             self._next_step_at = min(self._next_step_at, time.monotonic() + self.heartbeat_interval)
@@ -193,6 +193,7 @@ class NodeSession:
         state. This prevents a second cluster from forming. The node stops counting as a member when an operator resets
         the namespace's bootstrap state.
         """
+        self._calls.connections.require_own_process()
         self._member_of_epoch = self.registration.revision.epoch
 
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
@@ -218,20 +219,24 @@ class NodeSession:
     ) -> Registration:
         """Updates the node's details and sends them to the gateway. An argument of None leaves that detail unchanged.
 
-        Raises GatewayError. After a transient failure, the next registration sends the new details. After any other
-        failure, the previous details are restored.
+        Raises GatewayError, or TypeError if an argument has the wrong type. After a transient failure, the next
+        registration sends the new details, and returns to the last accepted details if the gateway refuses the new
+        ones. After any other failure, or if the details exceed the metadata quota, the previous details are restored.
         """
+        self._calls.connections.require_own_process()
         with self._call_lock:
             self._require_open()
-            previous = (self._address, self._capabilities, self._metadata)
-            self._address = self._address if address is None else address
-            self._capabilities = self._capabilities if capabilities is None else list(capabilities)
-            self._metadata = self._metadata if metadata is None else dict(metadata)
+            previous = self._description
+            self._description = NodeDescription.of(
+                previous.address if address is None else address,
+                previous.capabilities if capabilities is None else capabilities,
+                previous.metadata if metadata is None else metadata,
+            )
             try:
                 updated = self._register(self._calls.timeout)
-            except GatewayError as e:
-                if not e.is_transient:
-                    self._address, self._capabilities, self._metadata = previous
+            except BaseException as e:
+                if not (isinstance(e, GatewayError) and e.is_transient) or _refuses_description(e):
+                    self._description = previous
                 raise
             if updated.revision.epoch > self.registration.revision.epoch:
                 # A new epoch has begun. Send a heartbeat now; its response will make the session register again.
@@ -245,6 +250,7 @@ class NodeSession:
 
         After ``close(remove=False)``, this method still renews the lease, but never registers the node again.
         """
+        self._calls.connections.require_own_process()
         with self._call_lock:
             if self._state is SessionState.CLOSED:
                 reply = self._calls.call(HEARTBEAT, self._heartbeat_request())
@@ -260,6 +266,8 @@ class NodeSession:
 
     def close(self, remove: bool = True) -> None:
         """Closes the session and stops its thread. Also removes the node, unless ``remove`` is false. Never raises."""
+        if self._calls.connections.is_inherited:
+            return
         was_open = self._transition_to(SessionState.CLOSED)
         with self._wake:
             self._wake.notify_all()
@@ -341,7 +349,7 @@ class NodeSession:
                 if self._state is SessionState.REGISTERED:
                     self._send_heartbeat()
                 else:
-                    self._on_registered(self._register(self._call_timeout()))
+                    self._rejoin()
             self._warn_about_expiry()
         except (GatewayError, CredentialsError) as e:
             if not self._state.is_terminal:
@@ -394,15 +402,27 @@ class NodeSession:
         self._in_doubt = False
         if self._transition_to(SessionState.REJOINING):
             _log.info("The registration of node %s is no longer valid; registering again", self._node_id)
-            self._on_registered(self._register(self._call_timeout()))
+            self._rejoin()
+
+    def _rejoin(self) -> None:
+        """Registers again. Discards the details of an update that the gateway had not received and now refuses."""
+        try:
+            registration = self._register(self._call_timeout())
+        except GatewayError as e:
+            if not _refuses_description(e) or self._description == self._accepted_description:
+                raise
+            _log.warning("The update of node %s was refused; using the previous details: %s", self._node_id, e)
+            self._description = self._accepted_description
+            registration = self._register(self._call_timeout())
+        self._on_registered(registration)
 
     def _register(self, timeout: float) -> Registration:
         request = pb.RegisterNodeRequest(
             node_id=self._node_id,
-            ip_address=self._address[0],
-            port=self._address[1],
-            capabilities=self._capabilities,
-            metadata=self._metadata,
+            ip_address=self._description.address[0],
+            port=self._description.address[1],
+            capabilities=self._description.capabilities,
+            metadata=self._description.metadata,
             incarnation=self._incarnation,
             member_of_epoch=self._member_of_epoch,
         )
@@ -414,6 +434,7 @@ class NodeSession:
             self._in_doubt = self._in_doubt or e.is_transient
             raise
         self._in_doubt = False
+        self._accepted_description = self._description
         return Registration.of(request.incarnation, reply)
 
     def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
@@ -557,6 +578,11 @@ class NodeSession:
     def _jittered(interval: float) -> float:
         """Adds up to 10% of jitter, so that nodes that started together do not send heartbeats in lockstep."""
         return interval * random.uniform(0.9, 1.1)
+
+
+def _refuses_description(error: BaseException) -> bool:
+    """Returns whether the gateway refused a registration because of the node's address, capabilities or metadata."""
+    return isinstance(error, GatewayError) and (error.code == "INVALID_ARGUMENT" or error.reason == "TOO_MUCH_METADATA")
 
 
 def _fresh_incarnation() -> int:

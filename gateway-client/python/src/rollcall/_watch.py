@@ -99,6 +99,8 @@ class ClusterWatch:
         return self._disconnect_reason
 
     def close(self) -> None:
+        if self._calls.connections.is_inherited:
+            return
         self._closed.set()
         with self._lock:
             stream = self._stream
@@ -123,6 +125,7 @@ class ClusterWatch:
                     failures, can_resume, self._disconnect_reason = 0, True, None
                     if change is not None:
                         yield change
+                        self._calls.connections.require_own_process()
                 cause = "the gateway closed the stream"
             except _GapError as e:
                 can_resume = False
@@ -178,10 +181,11 @@ class ClusterWatch:
                     return
                 raise self._calls.record_failure(connection, e) from e
             finally:
-                stream.cancel()
-                connection.untrack_stream(stream)
-                with self._lock:
-                    self._stream = None
+                if not self._calls.connections.is_inherited:
+                    stream.cancel()
+                    connection.untrack_stream(stream)
+                    with self._lock:
+                        self._stream = None
 
 
 class _ViewBuilder:

@@ -15,6 +15,7 @@ from ._calls import (
 )
 from ._connections import Connections, canonical
 from ._credentials import Credentials
+from ._description import NodeDescription
 from ._model import Health, Leadership, Node, Revision, Stats
 from ._session import NodeSession, SessionListener
 from ._watch import ClusterWatch
@@ -40,6 +41,9 @@ class GatewayClient:
 
     This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
     or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.
+
+    A client belongs to the process that created it. In a forked process, closing the client or its sessions and watches
+    does nothing, and their other methods raise RuntimeError.
     """
 
     def __init__(
@@ -89,7 +93,8 @@ class GatewayClient:
         that epoch. Such a node is never told to bootstrap.
 
         Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
-        failures are raised immediately.
+        failures are raised immediately. An argument of the wrong type, such as a metadata value that is not a string,
+        raises TypeError.
         """
         node_id = self.node_id
         if node_id is None:
@@ -98,9 +103,7 @@ class GatewayClient:
         session = NodeSession(
             self._calls,
             node_id,
-            (host, port),
-            capabilities,
-            metadata or {},
+            NodeDescription.of((host, port), capabilities, metadata or {}),
             member_of_epoch,
             listener or SessionListener(),
             self._forget,
@@ -117,6 +120,7 @@ class GatewayClient:
 
     def watch(self) -> ClusterWatch:
         """Returns an iterator over the namespace's changes; see :class:`ClusterWatch`."""
+        self._connections.require_own_process()
         watch = ClusterWatch(self._calls, self._forget)
         with self._lock:
             self._open.append(watch)
@@ -166,6 +170,8 @@ class GatewayClient:
 
     def close(self) -> None:
         """Closes all watches, sessions and connections. Closing a session deregisters its node. Never raises."""
+        if self._connections.is_inherited:
+            return
         with self._lock:
             self._is_closed = True
             resources, self._open = self._open, []

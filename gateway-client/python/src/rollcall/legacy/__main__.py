@@ -26,14 +26,15 @@ def main() -> int:
         signal.signal(signal_number, lambda *_: stopped.set())
     client = GRPCGatewayClient(options.gateway_host, options.gateway_port, credentials=options.credentials)
     try:
-        is_bootstrap, nodes, leader, _ = client.discover_cluster(
+        is_bootstrap, cluster_info = client.discover_cluster(
             options.node_id, options.ip, options.port, ["raft", "gossip", "test"]
         )
     except FAILURES as e:
         print(f"node {options.node_id} could not register: {e}", file=sys.stderr)
         return 1
+    nodes, leader = cluster_info["nodes"], cluster_info["leader"]
     print("bootstrap:", is_bootstrap)
-    print("members:", *(f"{node['node_id']} at {node['ip_address']}:{node['port']}" for node in nodes.values()))
+    print("members:", *(f"{node['node_id']} at {node['ip_address']}:{node['port']}" for node in nodes))
     print("leader:", leader and leader["node_id"])
     print("statistics:", client.get_stats(), flush=True)
     stopped.wait()

@@ -19,7 +19,7 @@ _INTERVAL_BEFORE_REGISTRATION = 30.0
 _MAX_BACKOFF = 10.0
 
 T = TypeVar("T")
-FAILURES = (GatewayError, CredentialsError, ValueError)
+FAILURES = (GatewayError, CredentialsError, ValueError, TypeError, RuntimeError)
 
 
 class GRPCGatewayClient:
@@ -125,7 +125,7 @@ class GRPCGatewayClient:
         ip_address: str,
         port: int,
         capabilities: List[str],
-        metadata: Optional[Dict[str, str]] = None,
+        metadata: Optional[Dict[str, Any]] = None,
     ) -> Optional[Dict[str, Any]]:
         try:
             return self._register(node_id, ip_address, port, capabilities, metadata or {})
@@ -138,19 +138,19 @@ class GRPCGatewayClient:
         ip_address: str,
         port: int,
         capabilities: List[str],
-        metadata: Optional[Dict[str, str]] = None,
-    ) -> Tuple[bool, Dict[int, Dict[str, Any]], Optional[Dict[str, Any]], int]:
-        """Registers the node, and returns ``(is_bootstrap, other nodes by id, leader, registry_version)``.
+        metadata: Optional[Dict[str, Any]] = None,
+    ) -> Tuple[bool, Dict[str, Any]]:
+        """Registers the node, and returns ``(is_bootstrap, cluster_info)``. Raises if the registration fails.
 
-        Raises GatewayError, CredentialsError or ValueError if the registration fails.
+        ``cluster_info`` has the keys ``nodes`` (a list of the other nodes), ``leader`` and ``registry_version``.
         """
         result = self._register(node_id, ip_address, port, capabilities, metadata or {})
-        nodes = {node["node_id"]: node for node in result["nodes"]}
-        return result["is_bootstrap"], nodes, result["leader"], result["registry_version"]
+        return result["is_bootstrap"], {key: result[key] for key in ("nodes", "leader", "registry_version")}
 
     def _register(
-        self, node_id: int, ip_address: str, port: int, capabilities: List[str], metadata: Dict[str, str]
+        self, node_id: int, ip_address: str, port: int, capabilities: List[str], metadata: Dict[str, Any]
     ) -> Dict[str, Any]:
+        metadata = {str(key): str(value) for key, value in metadata.items()}
         try:
             registration = self._with_retries(
                 "The registration",
@@ -232,6 +232,11 @@ class GRPCGatewayClient:
             self.is_registered = False
         return bool(self._call_or_none("Removing the node", lambda: self._get_client().remove(node_id)))
 
+    def unregister_node(self, node_id: Optional[int] = None) -> bool:
+        """Like :meth:`remove_node`, but defaults to this node. Only some versions of the legacy client have it."""
+        node_id = self.node_id if node_id is None else node_id
+        return node_id is not None and self.remove_node(node_id)
+
     def get_stats(self) -> Optional[Dict[str, Any]]:
         stats = self._call_or_none("Getting the statistics", lambda: self._get_client().stats())
         if stats is None:
@@ -265,6 +270,10 @@ class GRPCGatewayClient:
             client, self._client = self._client, None
         if client is not None:
             client.close()
+
+    def force_close(self) -> None:
+        """The name of :meth:`shutdown` in some versions of the legacy client."""
+        self.shutdown()
 
 
 class _LegacyListener(SessionListener):

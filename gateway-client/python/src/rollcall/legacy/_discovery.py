@@ -36,10 +36,9 @@ class GatewayDiscoveryInterface:
 class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
     """A mixin that lets a node class register with the gateway and discover other nodes."""
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.gateway_client: Optional[GRPCGatewayClient] = None
-        self.discovery_info: Optional[Dict[str, Any]] = None
+    # These defaults are class attributes, because a node class does not have to call the mixin's constructor.
+    gateway_client: Optional[GRPCGatewayClient] = None
+    discovery_info: Optional[Dict[str, Any]] = None
 
     def initialize_gateway_discovery(
         self,
@@ -49,32 +48,28 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         ip_address: str,
         port: int,
         capabilities: List[str],
-        metadata: Optional[Dict[str, str]] = None,
+        metadata: Optional[Dict[str, Any]] = None,
         on_registration_success: Optional[Callable[[Any], None]] = None,
         on_registration_failure: Optional[Callable[[str], None]] = None,
         credentials: Optional[str] = None,
     ) -> bool:
+        if self.gateway_client is not None:
+            self.gateway_client.shutdown()
         client = GRPCGatewayClient(gateway_host, gateway_port, credentials=credentials)
         client.on_registration_success = on_registration_success
         client.on_registration_failure = on_registration_failure
         self.gateway_client = client
         try:
-            is_bootstrap, nodes, leader, version = client.discover_cluster(
-                node_id, ip_address, port, capabilities, metadata
-            )
+            is_bootstrap, cluster_info = client.discover_cluster(node_id, ip_address, port, capabilities, metadata)
         except FAILURES as e:
             self.discovery_info = {
                 "is_bootstrap": False,
-                "cluster_info": {},
+                "cluster_info": {"nodes": [], "leader": None},
                 "gateway_available": False,
                 "error": str(e),
             }
             return False
-        self.discovery_info = {
-            "is_bootstrap": is_bootstrap,
-            "cluster_info": {"nodes": nodes, "leader": leader, "registry_version": version},
-            "gateway_available": True,
-        }
+        self.discovery_info = {"is_bootstrap": is_bootstrap, "cluster_info": cluster_info, "gateway_available": True}
         return True
 
     def register_with_gateway(
@@ -83,7 +78,7 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         ip_address: str,
         port: int,
         capabilities: List[str],
-        metadata: Optional[Dict[str, str]] = None,
+        metadata: Optional[Dict[str, Any]] = None,
     ) -> bool:
         if self.gateway_client is None:
             return False

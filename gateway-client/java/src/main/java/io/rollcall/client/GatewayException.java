@@ -36,7 +36,7 @@ public final class GatewayException extends RuntimeException {
 
     private GatewayException(
             String message,
-            Throwable cause,
+            @Nullable Throwable cause,
             Status.Code code,
             @Nullable String reason,
             @Nullable Duration retryAfter,
@@ -140,6 +140,19 @@ public final class GatewayException extends RuntimeException {
     /** Returns {@link #retryAfter}, or zero if absent. */
     Duration retryAfterOrZero() {
         return retryAfter().orElse(Duration.ZERO);
+    }
+
+    /** Returns whether the gateway refused a registration because of the node's address, capabilities or metadata. */
+    boolean refusesDescription() {
+        return code == Status.Code.INVALID_ARGUMENT || "TOO_MUCH_METADATA".equals(reason);
+    }
+
+    /** Serializes a copy without the cause, because gRPC's exceptions are not serializable. */
+    private Object writeReplace() {
+        GatewayException copy =
+                new GatewayException(String.valueOf(getMessage()), null, code, reason, retryAfter, isTransient);
+        copy.setStackTrace(getStackTrace());
+        return copy;
     }
 
     boolean hasCode(Status.Code other) {

@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * The paths of a client's credential files. The client reloads the files whenever they change. To renew a credential,
@@ -16,28 +17,31 @@ public record NodeCredentials(Path certificate, Path key, Path caCertificates, P
 
     /**
      * Uses {@code cert.pem}, {@code key.pem}, {@code token.jwt} and {@code ca.pem} from the given directory, which may
-     * belong to a node or an operator. If the directory has no {@code ca.pem}, this method falls back to
+     * belong to a node or an operator. If a PEM file is missing, its name in a Kubernetes TLS secret is tried:
+     * {@code tls.crt}, {@code tls.key} or {@code ca.crt}. If the directory has no CA file, this method falls back to
      * {@code ../../gateway/ca.pem}, which is where {@code scripts/dev-certs} writes the gateway's CA certificate.
      */
     public static NodeCredentials fromDirectory(Path directory) {
-        Path local = directory.resolve("ca.pem");
         Path shared = directory
                 .toAbsolutePath()
                 .normalize()
                 .resolve("../../gateway/ca.pem")
                 .normalize();
-        return fromDirectory(directory, Files.exists(local) || !Files.exists(shared) ? local : shared);
+        return fromDirectory(
+                directory, firstExisting(directory.resolve("ca.pem"), directory.resolve("ca.crt"), shared));
     }
 
-    /**
-     * Uses {@code cert.pem}, {@code key.pem} and {@code token.jwt} from the given directory, and a separate file of CA
-     * certificates.
-     */
+    /** Like {@link #fromDirectory(Path)}, but with a separate file of CA certificates. */
     public static NodeCredentials fromDirectory(Path directory, Path caCertificates) {
         return new NodeCredentials(
-                directory.resolve("cert.pem"),
-                directory.resolve("key.pem"),
+                firstExisting(directory.resolve("cert.pem"), directory.resolve("tls.crt")),
+                firstExisting(directory.resolve("key.pem"), directory.resolve("tls.key")),
                 caCertificates,
                 directory.resolve("token.jwt"));
+    }
+
+    /** Returns the first file that exists. If none does, returns the first file, so that the error names that file. */
+    private static Path firstExisting(Path... files) {
+        return Stream.of(files).filter(Files::exists).findFirst().orElse(files[0]);
     }
 }

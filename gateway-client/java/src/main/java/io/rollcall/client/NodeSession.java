@@ -94,7 +94,8 @@ public final class NodeSession implements AutoCloseable {
 
     /**
      * Replaces the node's address, capabilities and metadata. Blocks for at most the client's deadline. If the gateway
-     * is unreachable, the new details are kept for the next registration.
+     * is unreachable, the new details are kept for the next registration. If the gateway refuses them then, the
+     * session returns to the last accepted details.
      *
      * @throws GatewayException if the gateway refused the call or was unreachable
      * @throws IllegalStateException if the session has ended

@@ -46,6 +46,9 @@ final class SessionLoop {
     private final RetryingCalls calls;
     private final int nodeId;
     private volatile NodeDescription description;
+    /** The details that the gateway last accepted. They lag behind after an update has failed transiently. */
+    private volatile NodeDescription acceptedDescription;
+
     private final SessionNotifier notifier;
     private final HeartbeatSender heartbeats;
     private final SessionScheduler scheduler;
@@ -84,6 +87,7 @@ final class SessionLoop {
         this.calls = calls;
         this.nodeId = nodeId;
         this.description = description;
+        this.acceptedDescription = description;
         this.notifier = new SessionNotifier(nodeId, listener);
         this.heartbeats = new HeartbeatSender(calls, random, this::onStreamBroken);
         this.scheduler = scheduler;
@@ -139,7 +143,7 @@ final class SessionLoop {
             if (state == SessionState.REGISTERED) {
                 sendHeartbeat();
             } else if (!state.isTerminal()) {
-                onRegistered(attemptRegistration(deadline()));
+                rejoin();
             }
         } catch (GatewayException e) {
             if (!state.isTerminal()) {
@@ -250,8 +254,24 @@ final class SessionLoop {
         inDoubt = false;
         if (transitionTo(SessionState.REJOINING)) {
             log.info("The registration of node {} is no longer valid; registering again", nodeId);
-            onRegistered(attemptRegistration(deadline()));
+            rejoin();
         }
+    }
+
+    /** Registers again. Discards the details of an update that the gateway had not received and now refuses. */
+    private void rejoin() {
+        Registration renewed;
+        try {
+            renewed = attemptRegistration(deadline());
+        } catch (GatewayException e) {
+            if (!e.refusesDescription() || description.equals(acceptedDescription)) {
+                throw e;
+            }
+            log.warn("The update of node {} was refused; using the previous details: {}", nodeId, e.getMessage());
+            description = acceptedDescription;
+            renewed = attemptRegistration(deadline());
+        }
+        onRegistered(renewed);
     }
 
     private Registration attemptRegistration(Duration timeout) {
@@ -259,6 +279,7 @@ final class SessionLoop {
         try {
             RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
             inDoubt = false;
+            acceptedDescription = description;
             return Registration.of(request.getIncarnation(), reply);
         } catch (GatewayException e) {
             if (inDoubt && e.hasCode(Status.Code.FAILED_PRECONDITION)) {
@@ -307,8 +328,8 @@ final class SessionLoop {
 
     /**
      * Replaces the node's address, capabilities and metadata within the current session. If the call fails transiently,
-     * the next registration sends the new values. If the call is refused permanently, the old values are kept. May be
-     * called from any thread.
+     * the next registration sends the new values. If the call or the values are refused, the old values are kept. May
+     * be called from any thread.
      */
     Registration update(NodeDescription changed) {
         callLock.lock();
@@ -321,7 +342,7 @@ final class SessionLoop {
             try {
                 return sendUpdate();
             } catch (GatewayException e) {
-                description = e.isTransient() ? changed : before;
+                description = e.isTransient() && !e.refusesDescription() ? changed : before;
                 throw e;
             }
         } finally {
@@ -333,6 +354,7 @@ final class SessionLoop {
         RegisterNodeRequest request = registrationRequest();
         Registration updated = Registration.of(
                 request.getIncarnation(), calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request));
+        acceptedDescription = description;
         if (hasEpochEnded(updated.revision())) {
             scheduleStep(Duration.ZERO); // Send a heartbeat now. Its response triggers a registration in the new epoch.
         } else {

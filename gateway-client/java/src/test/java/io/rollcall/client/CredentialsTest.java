@@ -475,6 +475,23 @@ class CredentialsTest {
     }
 
     @Test
+    void fromDirectory_acceptsTheFileNamesOfAKubernetesSecret() throws Exception {
+        Map<String, String> names = Map.of("cert.pem", "tls.crt", "key.pem", "tls.key", "ca.pem", "ca.crt");
+        NodeCredentials pemFiles = NodeCredentials.fromDirectory(directory);
+        for (String name : names.keySet()) {
+            Files.copy(directory.resolve(name), directory.resolve(names.get(name)));
+        }
+        assertThat(NodeCredentials.fromDirectory(directory)).isEqualTo(pemFiles);
+
+        for (String name : names.keySet()) {
+            Files.delete(directory.resolve(name));
+        }
+        try (GatewayClient client = builder().build()) {
+            assertThat(client.health().status()).isEqualTo("healthy");
+        }
+    }
+
+    @Test
     void fromDirectory_fallsBackToTheDevelopmentGatewayCa() throws Exception {
         Path node = Files.createDirectories(directory.resolve("certs/alpha/node-1"));
         Path shared =

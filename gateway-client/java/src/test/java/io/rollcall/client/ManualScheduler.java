@@ -15,6 +15,7 @@ final class ManualScheduler implements SessionScheduler {
     private volatile Duration delay = Duration.ZERO;
     private volatile Runnable pending;
     private final List<Duration> sleeps = new ArrayList<>();
+    private Runnable whileSleeping = () -> {};
     private boolean closed;
 
     @Override
@@ -26,6 +27,12 @@ final class ManualScheduler implements SessionScheduler {
     public void sleep(Duration pause) {
         sleeps.add(pause);
         now.addAndGet(pause.toNanos());
+        whileSleeping.run();
+    }
+
+    /** Runs {@code action} during each later call of {@link #sleep}. */
+    void whileSleeping(Runnable action) {
+        whileSleeping = action;
     }
 
     @Override
