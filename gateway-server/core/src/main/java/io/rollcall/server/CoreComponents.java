@@ -58,6 +58,7 @@ final class CoreComponents {
         serving.checkExitOnOutOfMemory();
         watchdog = new Watchdog(dependencies.watchdogLimit(), serving);
         Path path = directory.path();
+        LostDatabases.requireNone(config, path);
         // The SQLite store records where the audit log last ended. At startup, that position is compared with the audit
         // files to detect truncation.
         Optional<AuditEnd> storedAuditEnd =

@@ -88,6 +88,9 @@ public final class EtcdBackupTool {
                     System.out.println("Adopted the restored etcd data as the registry. The new registry id is "
                             + registry.adopt(random) + "; restart all gateways");
             }
+        } catch (EtcdRegistry.UnfinishedException e) {
+            // The task's prefix would wrongly state that etcd is unchanged.
+            Program.exit(String.valueOf(e.getMessage()), FAILED);
         }
     }
 }

@@ -138,6 +138,24 @@ class GatewayStartTest {
         }
     }
 
+    @Test
+    void d3_aDeletedDatabase_isCreatedAgainOnlyOnRequest() throws Exception {
+        assertStarts();
+        for (String name : List.of("registry.db", "console.db")) {
+            Path database = dataDir.resolve(name);
+            Path request = dataDir.resolve(name + ".create");
+            Files.delete(database);
+            assertThatThrownBy(this::assertStarts)
+                    .hasMessageContainingAll(database + " is missing, but", "restore", name + ".create");
+            assertThat(database).doesNotExist();
+
+            // A crash while the database is being created leaves this file with partial content.
+            Files.writeString(request, "half a database");
+            assertStarts();
+            assertThat(request).doesNotExist();
+        }
+    }
+
     @Tag("long")
     @Test
     void nodePortInUse_releasesAllResources() throws Exception {

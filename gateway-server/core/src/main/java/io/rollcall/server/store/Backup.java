@@ -80,10 +80,11 @@ public final class Backup {
         writeAtomically(to, unfinished -> {
             try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
                 Schema.current().upgrade(connection);
-                Sqlite.inTransaction(
-                        connection, statement -> DatabaseFile.markLive(statement, RegistryIds.newId(random)));
                 new SqliteSession(connection).fill(namespaces);
-                markAsBackup(connection);
+                // Write the registry id last, so that an unfinished file cannot be restored.
+                Sqlite.inTransaction(
+                        connection,
+                        statement -> DatabaseFile.mark(statement, RegistryIds.newId(random), DatabaseFile.BACKUP));
             }
         });
     }
@@ -102,7 +103,7 @@ public final class Backup {
         file.inspect();
         try (Connection connection =
                 file.hasWal() ? Sqlite.connectReadOnly(file) : Sqlite.connectReadOnlyWithoutWal(file)) {
-            Sqlite.checkIntegrity(file, connection);
+            Sqlite.checkRegistry(file, connection);
             Schema.current().requireSupported(connection);
             return new SqliteReader(connection).read();
         } catch (SQLException e) {
@@ -137,6 +138,7 @@ public final class Backup {
     private static void copy(DatabaseFile store, DatabaseFile unfinished) throws SQLException, IOException {
         try (Connection connection = Sqlite.connect(store);
                 PreparedStatement copy = connection.prepareStatement("VACUUM INTO ?")) {
+            Sqlite.checkRegistry(store, connection);
             copy.setString(1, unfinished.path().toString());
             copy.execute();
         } catch (SQLException e) {

@@ -115,7 +115,7 @@ final class BackupAdoption {
 
     private Content readCopy() throws SQLException, IOException {
         try (Connection connection = Sqlite.connectReadOnlyWithoutWal(file)) {
-            Sqlite.checkIntegrity(file, connection);
+            Sqlite.checkRegistry(file, connection);
             schema.requireSupported(connection);
             try {
                 return Content.read(connection);
@@ -176,6 +176,7 @@ final class BackupAdoption {
             }
             try (Connection connection = Sqlite.connectWithoutWal(adopting)) {
                 Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, id));
+                Sqlite.switchToWal(connection);
             }
             DurableFiles.force(adopting.path());
             DurableFiles.replace(adopting.path(), file.path());

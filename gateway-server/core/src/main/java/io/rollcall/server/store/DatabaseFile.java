@@ -36,22 +36,31 @@ final class DatabaseFile {
     private final String recoveryAdvice;
 
     DatabaseFile(Path path) {
-        this(path, "restore a backup, or start over with an empty directory");
+        this(
+                path,
+                "restore a backup. To start with an empty registry instead, in which every cluster is bootstrapped"
+                        + " again, create an empty file named " + SqliteStore.FILE + DatabaseCreation.SUFFIX
+                        + " in the data directory");
     }
 
     /**
      * @param recoveryAdvice the instructions for the operator that are included in the error message if the file is
-     *     corrupt
+     *     corrupt or missing
      */
     DatabaseFile(Path path, String recoveryAdvice) {
         this.path = path;
         this.recoveryAdvice = recoveryAdvice;
     }
 
-    /** Returns the database in a gateway's data directory. Symbolic links are resolved, as SQLite resolves them. */
+    /** Returns the registry's database in a gateway's data directory. */
     static DatabaseFile in(Path directory) throws IOException {
-        Path path = directory.resolve(SqliteStore.FILE).toAbsolutePath();
-        return new DatabaseFile(Files.exists(path) ? path.toRealPath() : path);
+        return new DatabaseFile(resolve(directory, SqliteStore.FILE));
+    }
+
+    /** Returns the absolute path of a database. Symbolic links are resolved, as SQLite resolves them. */
+    static Path resolve(Path directory, String name) throws IOException {
+        Path path = directory.resolve(name).toAbsolutePath();
+        return Files.exists(path) ? path.toRealPath() : path;
     }
 
     /**
@@ -59,8 +68,13 @@ final class DatabaseFile {
      * transaction.
      */
     static void markLive(Statement statement, String registryId) throws SQLException {
+        mark(statement, registryId, LIVE);
+    }
+
+    /** Like {@link #markLive}, but sets the given application id. */
+    static void mark(Statement statement, String registryId, int applicationId) throws SQLException {
         statement.execute("INSERT OR REPLACE INTO registry (one, id) VALUES (1, '" + registryId + "')");
-        statement.execute("PRAGMA application_id = " + LIVE);
+        statement.execute("PRAGMA application_id = " + applicationId);
     }
 
     Path path() {
@@ -88,9 +102,8 @@ final class DatabaseFile {
         return isNonEmpty(walPath());
     }
 
-    /** Returns whether the file exists and is not empty. SQLite treats a missing or empty file as a new database. */
-    boolean isNonEmpty() throws IOException {
-        return isNonEmpty(path);
+    boolean exists() {
+        return Files.exists(path);
     }
 
     private static boolean isNonEmpty(Path file) throws IOException {
@@ -99,7 +112,7 @@ final class DatabaseFile {
 
     /** Returns whether the file is a backup that no gateway has opened. The WAL is ignored. */
     boolean isBackup() throws IOException {
-        return isNonEmpty() && ByteBuffer.wrap(header()).getInt(APPLICATION_ID_OFFSET) == BACKUP;
+        return isNonEmpty(path) && ByteBuffer.wrap(header()).getInt(APPLICATION_ID_OFFSET) == BACKUP;
     }
 
     /**
@@ -150,13 +163,20 @@ final class DatabaseFile {
      * @throws IOException if the file is refused; the message explains what to do
      */
     void inspect() throws IOException {
-        if (!isNonEmpty()) {
-            if (hasWal()) {
-                throw new IOException(path + " is missing or empty, but its write-ahead log "
-                        + walPath().getFileName()
-                        + " exists; restore the database file, or restore a backup into an empty directory");
+        if (!isNonEmpty(path) && hasWal()) {
+            throw new IOException(path + " is missing or empty, but its write-ahead log "
+                    + walPath().getFileName()
+                    + " exists; restore the database file, or restore a backup into an empty directory");
+        }
+        if (!exists()) {
+            if (Files.isSymbolicLink(path)) {
+                throw new IOException(path + " is a symbolic link to a file that does not exist; restore that file");
             }
             return;
+        }
+        if (!isNonEmpty(path)) {
+            // SQLite would treat an empty file as a new database.
+            throw damaged("it is empty, possibly because copying it was interrupted");
         }
         byte[] header = header();
         if (header.length < HEADER_BYTES || !Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
@@ -166,6 +186,11 @@ final class DatabaseFile {
         if (application != LIVE && application != BACKUP && application != 0) {
             throw new IOException(path + " is another program's database; use a different --data-dir");
         }
+    }
+
+    IOException missing() {
+        return new IOException(path + " is missing, but a gateway has used this data directory before; check the"
+                + " settings data-dir and store, or " + recoveryAdvice);
     }
 
     IOException damaged(String detail) {

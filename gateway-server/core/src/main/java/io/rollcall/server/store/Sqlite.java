@@ -69,6 +69,14 @@ final class Sqlite {
     }
 
     /**
+     * Switches a finished database to WAL mode before it gets its final name. The switch uses a rollback journal, which
+     * the read-only checks at startup could not roll back after a crash.
+     */
+    static void switchToWal(Connection connection) throws SQLException {
+        queryString(connection, "PRAGMA journal_mode = WAL");
+    }
+
+    /**
      * Closes a connection after a failure. An error during the close is added to that failure as a suppressed
      * exception.
      */
@@ -118,11 +126,22 @@ final class Sqlite {
         }
     }
 
-    /** @throws IOException if SQLite's integrity check fails; the message explains what to do */
+    /** @throws IOException if the database is corrupt or has no tables; the message explains what to do */
     static void checkIntegrity(DatabaseFile file, Connection connection) throws SQLException, IOException {
         String result = queryString(connection, "PRAGMA quick_check(1)");
         if (!"ok".equals(result)) {
             throw file.damaged(result);
+        }
+        if (queryInt(connection, "PRAGMA user_version") == 0) {
+            throw file.damaged("it has no Rollcall tables");
+        }
+    }
+
+    /** Like {@link #checkIntegrity}, but also requires a registry that was completely written, and so has an id. */
+    static void checkRegistry(DatabaseFile file, Connection connection) throws SQLException, IOException {
+        checkIntegrity(file, connection);
+        if (queryInt(connection, "SELECT count(*) FROM registry") == 0) {
+            throw file.damaged("it has no registry id, possibly because writing it was interrupted");
         }
     }
 
@@ -144,6 +163,9 @@ final class Sqlite {
         SQLiteErrorCode result = e instanceof SQLiteException sqlite ? sqlite.getResultCode() : null;
         if (result == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
             return file.damaged("it is truncated in the middle of a page", e);
+        }
+        if (String.valueOf(e.getMessage()).contains("no such table")) { // SQLite has no result code for this error
+            return file.damaged(String.valueOf(e.getMessage()), e);
         }
         int code = result == null ? 0 : result.code & PRIMARY_CODE;
         return switch (code) {

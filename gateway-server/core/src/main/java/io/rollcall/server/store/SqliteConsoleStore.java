@@ -2,7 +2,6 @@ package io.rollcall.server.store;
 
 import io.rollcall.adminui.ConsoleStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -24,8 +23,9 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     static final String FILE = "console.db";
 
     private static final String RECOVERY_ADVICE =
-            "restart the gateway. The console will then start with a newly created administrator and no other"
-                    + " accounts, all certificates will be unblocked, and quotas will return to their configured values";
+            "restore a copy of it. To start with a newly created administrator and no other accounts, with all"
+                    + " certificates unblocked and quotas at their configured values, create an empty file named "
+                    + FILE + DatabaseCreation.SUFFIX + " in the data directory";
 
     private static final Schema SCHEMA = new Schema(List.of(List.of("""
             CREATE TABLE record (
@@ -41,6 +41,20 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     }
 
     /**
+     * Checks that the store has not been lost. Must be called before this start leaves other files in the directory.
+     *
+     * @param isExpected whether an earlier start has run the console in the directory
+     * @throws IOException if the store is expected but missing; the message explains what to do
+     */
+    public static void requireNotLost(Path directory, boolean isExpected) throws IOException {
+        new DatabaseCreation(fileIn(directory)).requestUnlessLost(isExpected);
+    }
+
+    private static DatabaseFile fileIn(Path directory) throws IOException {
+        return new DatabaseFile(DatabaseFile.resolve(directory, FILE), RECOVERY_ADVICE);
+    }
+
+    /**
      * Opens the store, or creates it if there is none.
      *
      * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
@@ -49,12 +63,10 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      */
     public static SqliteConsoleStore open(Path directory) throws IOException {
         SqliteLibrary.require();
-        Path path = directory.resolve(FILE).toAbsolutePath();
-        DatabaseFile file = new DatabaseFile(Files.exists(path) ? path.toRealPath() : path, RECOVERY_ADVICE);
-        file.inspect();
-        boolean isNew = !file.isNonEmpty();
-        file.createOwnerOnly();
+        DatabaseFile file = fileIn(directory);
         try {
+            boolean isNew = new DatabaseCreation(file).createIfMissing(SCHEMA::upgrade);
+            file.createOwnerOnly();
             if (!isNew) {
                 checkIntegrity(file);
             }

@@ -48,6 +48,12 @@ final class SqliteReader {
                 namespaces.put(new NamespaceName(name), read(number, name, body));
             }
         }
+        for (String table : List.of("node", "ended")) {
+            String orphans = "SELECT count(*) FROM " + table + " WHERE namespace NOT IN (SELECT number FROM namespace)";
+            if (Sqlite.queryInt(connection, orphans) > 0) {
+                throw new IOException("it has nodes of a namespace whose own row is missing");
+            }
+        }
         return namespaces;
     }
 

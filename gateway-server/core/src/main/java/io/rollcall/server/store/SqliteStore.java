@@ -72,6 +72,17 @@ public final class SqliteStore implements RegistryStore {
     }
 
     /**
+     * Checks that the store has not been lost. Must be called before this start leaves other files in the directory.
+     *
+     * @param hasAuditLog whether an earlier start has left an audit log in the directory
+     * @throws IOException if the store is missing from a directory that has been used; the message explains what to do
+     */
+    public static void requireNotLost(Path directory, boolean hasAuditLog) throws IOException {
+        new DatabaseCreation(DatabaseFile.in(directory))
+                .requestUnlessLost(hasAuditLog || Files.exists(directory.resolve(SqliteConsoleStore.FILE)));
+    }
+
+    /**
      * Opens the store, or creates it if there is none.
      *
      * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
@@ -101,10 +112,12 @@ public final class SqliteStore implements RegistryStore {
             throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = DatabaseFile.in(directory);
-        file.inspect();
-        boolean isNew = !file.isNonEmpty();
-        file.createOwnerOnly();
         try {
+            boolean isNew = new DatabaseCreation(file).createIfMissing(created -> {
+                schema.upgrade(created);
+                registryId(created, random);
+            });
+            file.createOwnerOnly();
             if (file.isBackup()) {
                 new BackupAdoption(file, schema).adopt(random);
             }
@@ -141,7 +154,7 @@ public final class SqliteStore implements RegistryStore {
         SqliteLibrary.require();
         DatabaseFile file = DatabaseFile.in(directory);
         file.inspect();
-        if (!file.isNonEmpty()) {
+        if (!file.exists()) {
             return AuditEnd.NONE;
         }
         try (Connection connection = Sqlite.connectReadOnly(file)) {
@@ -164,7 +177,7 @@ public final class SqliteStore implements RegistryStore {
     private static @Nullable Map<NamespaceName, StoredNamespace> checkIntegrity(DatabaseFile file, Schema schema)
             throws SQLException, IOException {
         try (Connection connection = Sqlite.connectReadOnly(file)) {
-            Sqlite.checkIntegrity(file, connection);
+            Sqlite.checkRegistry(file, connection);
             schema.requireSupported(connection);
             // If a write-ahead log (WAL) exists, read and verify every row. This detects a WAL that was left behind by
             // a different database.

@@ -258,4 +258,17 @@ class BackupAdoptionTest {
                 .hasMessageContainingAll("is damaged", "together with " + WAL, "keep both");
         assertThat(hashFiles(crashed)).isEqualTo(before);
     }
+
+    /**
+     * A switch to WAL mode uses a rollback journal. If the process crashed during the switch, the read-only connection
+     * that checks the store at the next start could not roll that journal back.
+     */
+    @Test
+    void anAdoptedStore_isInWalModeBeforeItReplacesTheBackup() throws Exception {
+        DatabaseFile file = DatabaseFile.in(restored(backup(), "restored"));
+        new BackupAdoption(file, Schema.current()).adopt(new SecureRandom());
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            assertThat(Sqlite.queryString(connection, "PRAGMA journal_mode")).isEqualTo("wal");
+        }
+    }
 }

@@ -3,14 +3,18 @@ package io.rollcall.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -108,5 +112,24 @@ class BackupTest {
     void aMissingStore_isReported() {
         assertThatThrownBy(() -> Backup.copy(dir.resolve("nowhere"), dir.resolve("copy.db")))
                 .hasMessageContaining("specify the gateway's data directory");
+    }
+
+    @Test
+    void d3_anInterruptedBackup_cannotBeRestored_andCanBeRepeated() throws Exception {
+        Path copy = dir.resolve("copy.db");
+        alpha.register(1, 11);
+        Map<NamespaceName, StoredNamespace> namespaces =
+                Map.of(alpha.name(), new StoredNamespace(alpha.state(), List.of()));
+        Map<NamespaceName, StoredNamespace> failing = Maps.transformValues(namespaces, unused -> {
+            throw new IllegalStateException("interrupted");
+        });
+        assertThatThrownBy(() -> Backup.write(failing, copy, new SecureRandom()))
+                .hasMessage("interrupted");
+        assertThat(copy).doesNotExist();
+        Path restored = restored(dir.resolve("copy.db.unfinished"), "restored");
+        assertThatThrownBy(() -> open(restored).close()).hasMessageContaining("it has no registry id");
+
+        Backup.write(namespaces, copy, new SecureRandom());
+        assertThat(Backup.read(copy).get(alpha.name()).state().nodes().size()).isEqualTo(1);
     }
 }

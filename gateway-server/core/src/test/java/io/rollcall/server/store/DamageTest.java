@@ -160,4 +160,45 @@ class DamageTest {
             assertThatThrownBy(store::probe).hasMessageContaining("was moved, deleted or replaced");
         }
     }
+
+    @Test
+    void d3_anEmptyFile_isRefused_andCannotBeBackedUpOrImported() throws Exception {
+        Files.createFile(database());
+        assertRefusedEverywhere("is damaged (it is empty");
+        assertThat(database()).isEmptyFile();
+    }
+
+    @Test
+    void d3_aDatabaseWithoutTables_isRefused_andCannotBeBackedUpOrImported() throws Exception {
+        sql("VACUUM");
+        assertRefusedEverywhere("is damaged (it has no Rollcall tables");
+    }
+
+    @Test
+    void d3_aDatabaseWithoutARegistryId_isRefused_andCannotBeBackedUpOrImported() throws Exception {
+        fill();
+        sql("DELETE FROM registry");
+        assertRefusedEverywhere("is damaged (it has no registry id");
+        sql("DROP TABLE registry");
+        assertRefusedEverywhere("is damaged (", "no such table: registry");
+    }
+
+    private void assertRefusedEverywhere(String... fragments) {
+        assertRefused(fragments);
+        assertThatThrownBy(() -> Backup.copy(dir, dir.resolve("copy"))).hasMessageContainingAll(fragments);
+        assertThatThrownBy(() -> Backup.read(database())).hasMessageContainingAll(fragments);
+    }
+
+    @Test
+    void d3_nodesWithoutTheirNamespace_areRefused() throws Exception {
+        fill();
+        sql("DELETE FROM namespace");
+        assertRefused("damaged", "nodes of a namespace whose own row is missing");
+    }
+
+    @Test
+    void d3_aLinkToAMissingFile_isRefused() throws Exception {
+        Files.createSymbolicLink(database(), dir.resolve("unmounted"));
+        assertRefused("is a symbolic link to a file that does not exist");
+    }
 }

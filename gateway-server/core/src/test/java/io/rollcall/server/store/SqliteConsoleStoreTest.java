@@ -72,6 +72,16 @@ class SqliteConsoleStoreTest {
     }
 
     @Test
+    void d3_anEmptyFile_orOneWithoutTables_isRefused() throws Exception {
+        Files.createFile(file());
+        assertThatThrownBy(() -> SqliteConsoleStore.open(dir).close())
+                .hasMessageContainingAll("console.db is damaged (it is empty", "console.db.create");
+        Sqlite.connect(new DatabaseFile(file())).close();
+        assertThatThrownBy(() -> SqliteConsoleStore.open(dir).close())
+                .hasMessageContaining("console.db is damaged (it has no Rollcall tables");
+    }
+
+    @Test
     void aFileOfANewerGateway_isRefused() throws Exception {
         SqliteConsoleStore.open(dir).close();
         try (Connection connection = Sqlite.connect(new DatabaseFile(file()));

@@ -17,6 +17,7 @@ import java.util.Optional;
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
+ *   import            exists instead of w/meta from the start of an import until its end
  *   c/ACCOUNT/anna    a record of the admin console, here the account "anna"
  * </pre>
  *
@@ -40,6 +41,10 @@ record EtcdKeys(String prefix) {
 
     ByteString meta() {
         return key("w/meta");
+    }
+
+    ByteString unfinishedImport() {
+        return key("import");
     }
 
     ByteString format() {
@@ -107,6 +112,10 @@ record EtcdKeys(String prefix) {
     RowKey rowKey(ByteString key) {
         String[] parts = key.toStringUtf8().substring(prefix.length()).split("/", -1);
         return new RowKey(new NamespaceName(parts[1]), NodeId.of(Integer.parseInt(parts[2], 16)));
+    }
+
+    ByteString consoleRecords() {
+        return key("c/");
     }
 
     /** Returns the key prefix for console records of one kind. */

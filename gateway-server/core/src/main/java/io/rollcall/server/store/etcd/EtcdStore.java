@@ -164,16 +164,20 @@ public final class EtcdStore implements RegistryStore {
     /** Returns the registry id. If etcd has no registry yet, an id is generated and stored first. */
     private static String registryId(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random)
             throws IOException {
-        if (etcd.range(Requests.get(keys.meta())).getKvsCount() == 0) {
+        if (!RegistryPresence.check(etcd, keys)) {
             seen.requireNoRegistrySeen(keys.prefix());
         }
         String newId = RegistryIds.newId(random);
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
                 .addCompare(Requests.hasModRevision(keys.meta(), 0))
+                .addCompare(Requests.hasModRevision(keys.unfinishedImport(), 0))
                 .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
         String id = response.getSucceeded() ? newId : idIn(response);
+        if (id.isEmpty()) {
+            throw RegistryPresence.unfinishedImport(keys); // the import began after the check above
+        }
         seen.requireNotRolledBack(id, response.getHeader().getRevision());
         return id;
     }

@@ -45,6 +45,14 @@ final class Requests {
                 .build();
     }
 
+    /** Returns an operation that deletes all keys with a prefix. */
+    static RequestOp deleteAll(ByteString prefix) {
+        return RequestOp.newBuilder()
+                .setRequestDeleteRange(
+                        DeleteRangeRequest.newBuilder().setKey(prefix).setRangeEnd(rangeEnd(prefix)))
+                .build();
+    }
+
     static RequestOp read(ByteString key) {
         return RequestOp.newBuilder().setRequestRange(get(key)).build();
     }

@@ -5,6 +5,7 @@ import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.Row;
+import io.rollcall.server.store.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ public final class SeenRevision {
      * registry before, then that registry has been lost. Silently replacing the lost registry would let tenants'
      * clusters bootstrap a second time.
      *
-     * @throws IOException if this gateway has seen a registry before
+     * @throws IOException if this gateway has seen a registry before, in etcd or in its embedded store
      */
     void requireNoRegistrySeen(String prefix) throws IOException {
         if (!seen.registry().isEmpty()) {
@@ -85,6 +86,12 @@ public final class SeenRevision {
                     + ", but this gateway previously used registry " + seen.registry()
                     + " under that prefix; check etcd-endpoints and etcd-prefix, and restore etcd if it has lost its"
                     + " data. To start with an empty registry, delete " + file);
+        }
+        Path embedded = file.resolveSibling(SqliteStore.FILE);
+        if (Files.exists(embedded)) {
+            throw new IOException("etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
+                    + "; copy that registry to etcd with scripts/import. To start with an empty registry, move the"
+                    + " file to another directory");
         }
     }
 

@@ -55,6 +55,13 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
                 states.put(namespace, state(namespace, last, rows.getOrDefault(namespace, new Rows())));
             }
         }
+        for (NamespaceName namespace : rows.keySet()) {
+            if (!states.containsKey(namespace)) {
+                throw new IOException("etcd has nodes of namespace " + namespace + ", but the namespace's key "
+                        + keys.commit(namespace).toStringUtf8() + " is missing; import a backup, or restore an intact"
+                        + " etcd snapshot and run scripts/adopt-restore");
+            }
+        }
         Map<NamespaceName, List<LogEntry>> histories = CommitHistory.read(etcd, keys, watched, states);
         Map<NamespaceName, StoredNamespace> namespaces = new HashMap<>();
         states.forEach((name, state) ->
