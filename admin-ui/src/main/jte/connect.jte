@@ -31,7 +31,7 @@
         <h2 id="h-steps">Connection progress for node ${model.node()} in ${model.namespace()}</h2>
         <ol class="steps" data-testid="steps">
         @for(var step : model.progress().steps())
-            <li data-state="${Parameters.enumValue(step.state())}"><span class="tick" aria-hidden="true">${step.state() == State.DONE ? "✓" : step.state() == State.FAILED ? "✕" : ""}</span><div><p class="name">${step.name()}<span class="sr">: ${Parameters.enumValue(step.state())}</span></p>@if(!step.detail().isEmpty())<p class="small">${step.detail()}</p>@endif@if(step.refusal().isPresent())<p class="small"><a href="/events/${step.refusal().get().line()}"><code>${step.refusal().get().reason()}</code></a> ${step.refusal().get().message()}</p><p class="small remedy">${step.refusal().get().remedy()}</p>@endif</div></li>
+            <li data-state="${Parameters.enumValue(step.state())}"><span class="tick" aria-hidden="true">${step.state() == State.DONE ? "✓" : step.state() == State.FAILED ? "✕" : ""}</span><div><p class="name">${step.name()}<span class="sr">: ${Parameters.enumValue(step.state())}</span></p>@if(!step.detail().isEmpty())<p class="small">${step.detail()}</p>@endif@if(step.refusal().isPresent())<p class="small"><a href="${step.refusal().get().path()}"><code>${step.refusal().get().reason()}</code></a> ${step.refusal().get().message()}</p><p class="small remedy">${step.refusal().get().remedy()}</p>@endif</div></li>
         @endfor
         </ol>
         @if(model.progress().isConnected())

@@ -31,8 +31,8 @@
         <thead><tr><th scope="col">Time</th><th scope="col">Event</th><th scope="col">Namespace</th><th scope="col">Caller</th><th scope="col">Address</th></tr></thead>
         <tbody>
         @for(var event : events)
-            <tr data-line="${event.line()}" data-kind="${Parameters.enumValue(event.kind())}">
-<td data-label="Time" class="num nowrap"><a id="event-${event.line()}" href="/events/${event.line()}"><time datetime="${event.time().toString()}" title="${Formats.timestamp(event.time())}">${Formats.dayAndTime(event.time())}</time></a></td>
+            <tr data-event="${event.id().toString()}" data-kind="${Parameters.enumValue(event.kind())}">
+<td data-label="Time" class="num nowrap"><a id="event-${event.id().toString()}" href="${event.path()}"><time datetime="${event.time().toString()}" title="${Formats.timestamp(event.time())}">${Formats.dayAndTime(event.time())}</time></a></td>
 <th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">${event.remedy()}</span>@endif@endif</th>
 <td data-label="Namespace">@if(event.namespace().isEmpty())<span class="muted">none</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</td>
 <td data-label="Caller" class="wrap">@if(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif@if(!event.certificate().isEmpty()) <span class="muted clip serial" title="Certificate serial number ${event.certificate()}">${event.certificate()}</span>@endif</td>

@@ -45,7 +45,7 @@
 <th scope="row"><a id="reason-${row.reason().reason()}" href="/events?reason=${row.reason().reason()}"><code>${row.reason().reason()}</code></a></th>
 <td data-label="Count" class="right num">${Formats.number(row.reason().count())}</td>
 <td data-label="Suggested fix" class="wrap">${row.reason().remedy()}</td>
-<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="/events/${event.line()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> @if(!event.certificate().isEmpty())<span class="muted" title="Certificate serial number">${event.certificate()}</span> @endif<span class="mono">${event.address()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
+<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="${event.path()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> @if(!event.certificate().isEmpty())<span class="muted" title="Certificate serial number">${event.certificate()}</span> @endif<span class="mono">${event.address()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
         </tr>
         @endfor
         </tbody>
@@ -59,7 +59,7 @@
     @else
     <ul class="event-list">
         @for(var event : model.reloads())
-        <li>@template.part.ago(time = event.time(), now = model.now()) <span>@if(event.reason().isEmpty())<span class="state active"><svg viewBox="0 0 12 12" aria-hidden="true"><circle cx="6" cy="6" r="4.5"/></svg>reloaded</span>@else<span class="state failed"><svg viewBox="0 0 12 12" aria-hidden="true"><path d="M2 2l8 8M10 2l-8 8"/></svg>failed</span>@endif <a href="/events/${event.line()}">${event.namespace().isEmpty() ? "gateway" : event.namespace()}: ${event.descriptions().get(0)}</a>@if(!event.message().isEmpty()) <span class="muted">${event.message()}</span>@endif</span></li>
+        <li>@template.part.ago(time = event.time(), now = model.now()) <span>@if(event.reason().isEmpty())<span class="state active"><svg viewBox="0 0 12 12" aria-hidden="true"><circle cx="6" cy="6" r="4.5"/></svg>reloaded</span>@else<span class="state failed"><svg viewBox="0 0 12 12" aria-hidden="true"><path d="M2 2l8 8M10 2l-8 8"/></svg>failed</span>@endif <a href="${event.path()}">${event.namespace().isEmpty() ? "gateway" : event.namespace()}: ${event.descriptions().get(0)}</a>@if(!event.message().isEmpty()) <span class="muted">${event.message()}</span>@endif</span></li>
         @endfor
     </ul>
     @endif

@@ -29,6 +29,7 @@
             <p class="small">Sampled every ${Formats.duration(model.gateway().interval())}</p>
         @endif
     </div>
+    @if(model.showsLatency())
     <div class="card tile" data-testid="latency">
         <h2>Latency, p99</h2>
         @if(model.latencyMillis().isPresent())
@@ -39,6 +40,7 @@
             <p class="small">No calls yet</p>
         @endif
     </div>
+    @endif
     <div class="card tile" data-testid="certificate">
         <h2>Gateway certificate</h2>
         @if(model.certificateExpiresIn().isNegative())

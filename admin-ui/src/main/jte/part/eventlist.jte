@@ -5,6 +5,6 @@
 @param Instant now
 <ul class="event-list">
     @for(var event : events)
-    <li>@template.part.ago(time = event.time(), now = now) <a id="event-${event.line()}" href="/events/${event.line()}">${event.summary()}</a></li>
+    <li>@template.part.ago(time = event.time(), now = now) <a id="event-${event.id().toString()}" href="${event.path()}">${event.summary()}</a></li>
     @endfor
 </ul>

@@ -60,11 +60,11 @@ public interface ConsoleReports {
      * The state of a gateway cluster.
      *
      * @param gateways all gateways that share the store, including this one
-     * @param unownedNamespaces the number of namespaces that no gateway currently owns
+     * @param unownedNamespaces the namespaces that no gateway currently owns
      * @param note a warning about the shared store, or empty if there is none
      */
-    record GatewayClusterView(List<GatewayMemberView> gateways, long unownedNamespaces, String note) {
-        public static final GatewayClusterView NONE = new GatewayClusterView(List.of(), 0, "");
+    record GatewayClusterView(List<GatewayMemberView> gateways, List<String> unownedNamespaces, String note) {
+        public static final GatewayClusterView NONE = new GatewayClusterView(List.of(), List.of(), "");
     }
 
     /**
@@ -200,10 +200,10 @@ public interface ConsoleReports {
      * @param id the gateway's id, which is stable across restarts
      * @param nodeAddress the address to which nodes connect, as {@code host:port}
      * @param consoleUrl the URL of the gateway's console
-     * @param ownedNamespaces the number of namespaces that the gateway owns
+     * @param ownedNamespaces the namespaces that the gateway owns
      * @param isSelf whether this is the gateway that serves the request
      * @param lag the number of changes in the shared store that the gateway had not yet applied when it last reported
-     *     its status
+     *     its status, or empty if the user may not see that number
      * @param reportedAt the time at which the gateway last reported its status
      */
     record GatewayMemberView(
@@ -212,9 +212,9 @@ public interface ConsoleReports {
             String consoleUrl,
             String version,
             Instant startedAt,
-            long ownedNamespaces,
+            List<String> ownedNamespaces,
             boolean isSelf,
-            long lag,
+            OptionalLong lag,
             Instant reportedAt) {}
 
     /**
@@ -262,7 +262,7 @@ public interface ConsoleReports {
      *
      * @param events the events, newest first
      * @param hasOlder whether there are older matching events
-     * @param since the time of the oldest event in memory, or empty if there is none
+     * @param since the time of the oldest event in memory that the user may see, or empty if there is none
      */
     record EventPage(List<GatewayEvent> events, boolean hasOlder, Optional<Instant> since) {
         public EventPage {
@@ -282,7 +282,7 @@ public interface ConsoleReports {
     /**
      * An event from the audit log.
      *
-     * @param line the event's line number in the audit log
+     * @param line the event's line number in the audit log, or empty if the user may not see that number
      * @param namespace the namespace, or empty if the event has none or the caller is not authenticated
      * @param summary a summary of the whole event, in one sentence without a final period
      * @param descriptions one sentence for each registry change in the event, or a single sentence for other kinds of
@@ -298,7 +298,8 @@ public interface ConsoleReports {
      * @param node the id of the node that the event concerns, if any
      */
     record GatewayEvent(
-            long line,
+            EventId id,
+            OptionalLong line,
             Instant time,
             EventKind kind,
             String namespace,
@@ -317,27 +318,32 @@ public interface ConsoleReports {
         }
 
         /**
-         * Returns a copy of this event with the console user's IP address removed. Such an address may be shown only to
-         * users who have access to all namespaces. An event that did not come from the console is returned unchanged.
+         * Returns a copy without the fields that require access to all namespaces: the line number, which counts the
+         * events of all tenants, and the IP address of a console user.
          */
-        public GatewayEvent withoutConsoleUserAddress() {
-            return kind != EventKind.CONSOLE
-                    ? this
-                    : new GatewayEvent(
-                            line,
-                            time,
-                            kind,
-                            namespace,
-                            summary,
-                            descriptions,
-                            caller,
-                            "",
-                            certificate,
-                            method,
-                            reason,
-                            message,
-                            remedy,
-                            node);
+        public GatewayEvent redacted() {
+            boolean isFromConsole = kind == EventKind.CONSOLE || caller.startsWith("console/");
+            return new GatewayEvent(
+                    id,
+                    OptionalLong.empty(),
+                    time,
+                    kind,
+                    namespace,
+                    summary,
+                    descriptions,
+                    caller,
+                    isFromConsole ? "" : address,
+                    certificate,
+                    method,
+                    reason,
+                    message,
+                    remedy,
+                    node);
+        }
+
+        /** Returns the path of the event's page. */
+        public String path() {
+            return "/events/" + id;
         }
 
         /**

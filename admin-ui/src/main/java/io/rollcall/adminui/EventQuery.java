@@ -18,8 +18,7 @@ import java.util.Set;
  * @param node the node id to match, or empty to match all
  * @param reason the refusal reason to match, or empty to match all
  * @param text text that must occur, ignoring case, in one of the event's displayed fields, or empty to match all
- * @param before an audit log line number; only events on earlier lines match, so {@link Long#MAX_VALUE} selects the
- *     newest events
+ * @param before if present, only events that are older than this ID match
  * @param limit the maximum number of events to return
  */
 public record EventQuery(
@@ -29,7 +28,7 @@ public record EventQuery(
         OptionalInt node,
         String reason,
         String text,
-        long before,
+        Optional<EventId> before,
         int limit) {
 
     /** Returns the query for the newest events of all kinds. */
@@ -41,7 +40,7 @@ public record EventQuery(
                 OptionalInt.empty(),
                 "",
                 "",
-                Long.MAX_VALUE,
+                Optional.empty(),
                 limit);
     }
 
@@ -65,22 +64,24 @@ public record EventQuery(
         return new EventQuery(visible, namespace, kind, OptionalInt.of(nodeId), reason, text, before, limit);
     }
 
-    public EventQuery beforeLine(long line) {
-        return new EventQuery(visible, namespace, kind, node, reason, text, line, limit);
+    public EventQuery olderThan(EventId id) {
+        return new EventQuery(visible, namespace, kind, node, reason, text, Optional.of(id), limit);
     }
 
+    /** Returns whether the user may see the event, regardless of the other filters. */
+    public boolean isVisible(GatewayEvent event) {
+        return visible.isEmpty() || visible.get().contains(event.namespace());
+    }
+
+    /** The text is sought only in the fields that the user may see, because a match would reveal a hidden field. */
     public boolean matches(GatewayEvent event) {
-        return event.line() < before
-                && (visible.isEmpty() || visible.get().contains(event.namespace()))
-                && (namespace.isEmpty() || namespace.get().equals(namespaceOf(event)))
+        return isVisible(event)
+                && (before.isEmpty() || event.id().compareTo(before.get()) < 0)
+                && (namespace.isEmpty() || namespace.get().equals(event.id().namespace()))
                 && (kind.isEmpty() || kind.get() == event.kind())
                 && (node.isEmpty() || node.equals(event.node()))
                 && (reason.isEmpty() || reason.equals(event.reason()))
-                && (text.isEmpty() || hasText(event));
-    }
-
-    private static String namespaceOf(GatewayEvent event) {
-        return event.namespace().isEmpty() ? ConsoleBackend.GATEWAY : event.namespace();
+                && (text.isEmpty() || hasText(visible.isEmpty() ? event : event.redacted()));
     }
 
     private boolean hasText(GatewayEvent event) {

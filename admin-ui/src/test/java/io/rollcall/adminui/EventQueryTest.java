@@ -23,7 +23,8 @@ class EventQueryTest {
         assertThat(query.inNamespace("beta").matches(OTHER)).isFalse();
         assertThat(query.inNamespace(ConsoleBackend.GATEWAY).matches(UNAUTHENTICATED))
                 .isFalse();
-        assertThat(query.beforeLine(4).matches(UNAUTHENTICATED)).isFalse();
+        assertThat(query.olderThan(SampleEvents.id("", 4)).matches(UNAUTHENTICATED))
+                .isFalse();
     }
 
     @Test

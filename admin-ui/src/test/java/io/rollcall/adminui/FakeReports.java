@@ -20,6 +20,9 @@ public final class FakeReports implements ConsoleReports {
     public final List<GatewayEvent> recordedEvents = new CopyOnWriteArrayList<>();
     final List<RefusalCount> refusalCounts = new CopyOnWriteArrayList<>();
     final List<CertificateValidity> credentials = new CopyOnWriteArrayList<>();
+    volatile List<String> ownedByFirstGateway = List.of("alpha", "vision-train");
+    volatile List<String> unownedNamespaces = List.of();
+    volatile long lag = 3;
     volatile XdsReport xdsReport = XdsReport.EMPTY;
     volatile JoinReport joining = new JoinReport(Optional.empty(), Optional.empty(), Optional.empty());
     private final Function<String, List<NodeView>> nodes;
@@ -100,12 +103,15 @@ public final class FakeReports implements ConsoleReports {
     public EventPage events(EventQuery query) {
         List<GatewayEvent> found = recordedEvents.stream()
                 .filter(query::matches)
-                .sorted(Comparator.comparing(GatewayEvent::line).reversed())
+                .sorted(Comparator.comparing(GatewayEvent::id).reversed())
                 .toList();
         return new EventPage(
                 found.subList(0, Math.min(found.size(), query.limit())),
                 found.size() > query.limit(),
-                recordedEvents.stream().map(GatewayEvent::time).min(Comparator.naturalOrder()));
+                recordedEvents.stream()
+                        .filter(query::isVisible)
+                        .map(GatewayEvent::time)
+                        .min(Comparator.naturalOrder()));
     }
 
     @Override
@@ -129,9 +135,9 @@ public final class FakeReports implements ConsoleReports {
                                 "https://gateway-1.example:8443",
                                 "0.1.0",
                                 now.minusSeconds(86_400),
-                                2,
+                                ownedByFirstGateway,
                                 true,
-                                0,
+                                OptionalLong.of(0),
                                 now.minusSeconds(2)),
                         new GatewayMemberView(
                                 "91d0aa37b6e2f841",
@@ -139,11 +145,11 @@ public final class FakeReports implements ConsoleReports {
                                 "https://gateway-2.example:8443",
                                 "0.1.0",
                                 now.minusSeconds(7_200),
-                                1,
+                                List.of("orders-raft"),
                                 false,
-                                3,
+                                OptionalLong.of(lag),
                                 now.minusSeconds(4))),
-                0,
+                unownedNamespaces,
                 "etcd 3.4.23 may revoke unexpired leases after an etcd member was paused");
     }
 

@@ -213,7 +213,7 @@ class NodePagesTest extends ConsoleTest {
         SampleEvents.fill(fixture.backend.reports(), "alpha");
         for (String path : List.of(
                 "/events",
-                "/events/1",
+                "/events/alpha-1",
                 "/events?text=registered+and+became",
                 "/namespaces/alpha",
                 "/namespaces/alpha/nodes/11")) {
@@ -287,14 +287,15 @@ class NodePagesTest extends ConsoleTest {
         fixture.backend.putNamespace("alpha", 7, nodes(3));
         SampleEvents.fill(fixture.backend.reports(), "alpha");
         assertThat(browser.get("/events?namespace=alpha&kind=refusal").body())
-                .contains("data-line=\"4\"", "TOKEN_EXPIRED")
-                .doesNotContain("data-line=\"5\"", "data-line=\"3\"");
-        assertThat(browser.get("/events/5").body()).contains("CERTIFICATE_UNTRUSTED", "203.0.113.7:51820", "77aa01");
-        assertThat(browser.get("/events/500").statusCode()).isEqualTo(404);
+                .contains("data-event=\"alpha-4\"", "TOKEN_EXPIRED")
+                .doesNotContain("data-event=\"gateway-5\"", "data-event=\"alpha-3\"");
+        assertThat(browser.get("/events/gateway-5").body())
+                .contains("CERTIFICATE_UNTRUSTED", "203.0.113.7:51820", "77aa01");
+        assertThat(browser.get("/events/gateway-500").statusCode()).isEqualTo(404);
         JsonNode json = json("/api/v1/audit?text=lease&size=1").get("events");
         assertThat(json).hasSize(1);
         assertThat(json.get(0).get("node").asInt()).isEqualTo(17);
-        assertThat(browser.get("/events?size=2").body()).contains("before=7");
+        assertThat(browser.get("/events?size=2").body()).contains("before=gateway-7");
 
         assertThat(browser.get("/events").body())
                 .contains("verified from line 17\u202f002 to line 18\u202f204", "--head 18204:9f9f");

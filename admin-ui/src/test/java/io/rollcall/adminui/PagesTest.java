@@ -159,7 +159,7 @@ class PagesTest extends ConsoleTest {
                 "/namespaces/alpha/nodes/1",
                 "/namespaces/alpha/quotas",
                 "/events?kind=refusal&namespace=alpha",
-                "/events/4",
+                "/events/alpha-4",
                 "/security",
                 "/gateways",
                 "/connect?namespace=alpha&node=7",

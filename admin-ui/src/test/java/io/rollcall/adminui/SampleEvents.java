@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** Typical sample events and credentials for populating a {@link FakeReports}. */
 public final class SampleEvents {
@@ -36,7 +37,8 @@ public final class SampleEvents {
                 refusal(5, "", 65, "node/99", "CERTIFICATE_UNTRUSTED", "not signed by a CA in the trust bundle"),
                 change(6, namespace, 60, 17, "Node 17 failed (lease expired)", "node 17 failed (lease expired)"),
                 new GatewayEvent(
-                        7,
+                        id("", 7),
+                        OptionalLong.of(7),
                         Instant.now().minusSeconds(30),
                         EventKind.CONFIGURATION,
                         "",
@@ -51,7 +53,8 @@ public final class SampleEvents {
                         "provide a matching certificate and key",
                         OptionalInt.empty()),
                 new GatewayEvent(
-                        8,
+                        id("", 8),
+                        OptionalLong.of(8),
                         Instant.now().minusSeconds(5),
                         EventKind.CONSOLE,
                         "",
@@ -88,7 +91,8 @@ public final class SampleEvents {
     static GatewayEvent change(
             long line, String namespace, int secondsAgo, int node, String summary, String... descriptions) {
         return new GatewayEvent(
-                line,
+                id(namespace, line),
+                OptionalLong.of(line),
                 Instant.now().minusSeconds(secondsAgo),
                 EventKind.CHANGE,
                 namespace,
@@ -115,7 +119,8 @@ public final class SampleEvents {
         String description =
                 namespace.isEmpty() ? "a certificate was refused" : claim.replace('/', ' ') + " was refused";
         return new GatewayEvent(
-                line,
+                id(namespace, line),
+                OptionalLong.of(line),
                 Instant.now().minusSeconds(secondsAgo),
                 EventKind.REFUSAL,
                 namespace,
@@ -135,5 +140,9 @@ public final class SampleEvents {
 
     private static String spiffeId(String namespace, String claim) {
         return "spiffe://rollcall.test/ns/" + namespace + "/" + claim;
+    }
+
+    static EventId id(String namespace, long number) {
+        return new EventId(namespace.isEmpty() ? ConsoleBackend.GATEWAY : namespace, number);
     }
 }

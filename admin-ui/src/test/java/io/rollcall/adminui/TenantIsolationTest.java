@@ -10,12 +10,16 @@ import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +39,14 @@ class TenantIsolationTest extends ConsoleTest {
 
     /** Routes that are skipped because they serve no tenant data. */
     private static final Set<String> SKIPPED_ROUTES = Set.of("/assets/{version}/{name}", "/signin", "/signout");
+
+    /** Matches timestamps, durations, chart coordinates, and the hashes of the page sections that contain them. */
+    private static final Pattern TIME_DEPENDENT = Pattern.compile(String.join(
+            "|",
+            "\\d{4}-\\d\\d-\\d\\d",
+            "\\d\\d:\\d\\d(:\\d\\d)?(\\.\\d+)?",
+            "( ?[\\d.]+ (ms|s|min|h|days?)\\b)+",
+            " (d|x|x1|x2|width|data-hash)=\"[^\"]*\""));
 
     private Browser globalAdmin;
     private Browser tenantAdmin;
@@ -60,7 +72,8 @@ class TenantIsolationTest extends ConsoleTest {
                 .reports()
                 .recordedEvents
                 .add(new GatewayEvent(
-                        70,
+                        SampleEvents.id("alpha", 70),
+                        OptionalLong.of(NODE),
                         Instant.now(),
                         EventKind.CONSOLE,
                         "alpha",
@@ -86,7 +99,7 @@ class TenantIsolationTest extends ConsoleTest {
             }
             for (String namespace : List.of(OTHER, "alpha")) {
                 String path = route.replaceAll("\\{name}", namespace)
-                        .replaceAll("\\{line}", "4") // Audit log line 4 belongs to the other tenant.
+                        .replaceAll("\\{event}", namespace + "-4")
                         .replaceAll("\\{\\w+}", Integer.toString(NODE));
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
                     // Fill the page cache as the global administrator first. The tenant must not be served that cached
@@ -149,5 +162,77 @@ class TenantIsolationTest extends ConsoleTest {
             assertThat(stream.lines())
                     .contains("data: {\"namespaces\":[\"alpha\"],\"revision\":" + (ownRevision + 1) + "}");
         }
+    }
+
+    /** Compares each route's response with and without a third tenant. */
+    @Test
+    void i1_noResponse_dependsOnOtherTenants() {
+        List<String> paths = fixture.console.paths().stream()
+                .filter(route -> !SKIPPED_ROUTES.contains(route) && !route.matches(".*\\*.*|/api/.*/events"))
+                .flatMap(route -> Stream.of("alpha", "third").map(name -> route.replace("{name}", name)
+                        .replace("{event}", name + "-4")
+                        .replaceAll("\\{\\w+}", "1")))
+                .distinct()
+                .toList();
+        for (String path : paths) {
+            // Retry, because a time axis can gain a label between the two requests.
+            await().pollInSameThread().pollDelay(Duration.ZERO).untilAsserted(() -> {
+                removeThirdTenant();
+                String expected = withoutTimes(tenantAdmin.get(path));
+                addThirdTenant();
+                assertThat(withoutTimes(tenantAdmin.get(path))).as(path).isEqualTo(expected);
+            });
+        }
+    }
+
+    private void addThirdTenant() {
+        fixture.backend.putNamespace("third", 5, List.of(FakeBackend.leader(1), FakeBackend.node(2)), ISSUE);
+        FakeReports reports = fixture.backend.reports();
+        reports.recordedEvents.add(SampleEvents.refusal(4, "third", 9_000, "node/1", "TOKEN_EXPIRED", ""));
+        reports.ownedByFirstGateway = List.of("alpha", "third");
+        reports.unownedNamespaces = List.of("third");
+        reports.lag = 99;
+    }
+
+    private void removeThirdTenant() {
+        fixture.backend.removeNamespace("third");
+        FakeReports reports = fixture.backend.reports();
+        reports.recordedEvents.removeIf(event -> event.namespace().equals("third"));
+        reports.ownedByFirstGateway = List.of("alpha");
+        reports.unownedNamespaces = List.of();
+        reports.lag = 0;
+    }
+
+    private static String withoutTimes(HttpResponse<String> response) {
+        return response.statusCode() + TIME_DEPENDENT.matcher(response.body()).replaceAll("");
+    }
+
+    @Test
+    void i1_theEventFilter_doesNotSearchHiddenFields() {
+        String search = "/api/v1/audit?namespace=alpha&text=10.0.0.1";
+        assertThat(globalAdmin.get(search).body()).contains("change-quota");
+        assertThat(tenantAdmin.get(search).body()).contains("\"events\":[]");
+    }
+
+    @Test
+    void i1_theLatencyOfAllCalls_requiresAccessToAllNamespaces() {
+        assertThat(globalAdmin.get("/").body()).contains("Latency");
+        assertThat(tenantAdmin.get("/").body()).doesNotContain("Latency");
+    }
+
+    @Test
+    void i1_anotherTenantsChange_doesNotInvalidateCachedPages() throws Exception {
+        String cached = fetch(tenantAdmin, "/", "HX-Request", "true");
+        // A new rendering would show the second node.
+        fixture.backend.withoutNotifying(() -> fixture.backend.join("alpha", FakeBackend.node(2)));
+        try (Browser.Stream stream = globalAdmin.events("/api/v1/events")) {
+            await().until(() -> stream.lines().contains("event: hello"));
+            fixture.backend.change(OTHER, nodes -> nodes);
+            awaitChange(stream);
+        }
+        assertThat(fetch(tenantAdmin, "/", "HX-Request", "true")).isEqualTo(cached);
+
+        fixture.backend.change("alpha", nodes -> nodes);
+        await().until(() -> fetch(tenantAdmin, "/", "HX-Request", "true").contains("data-testid=\"nodes\">2<"));
     }
 }

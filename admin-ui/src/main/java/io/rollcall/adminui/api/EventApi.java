@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{line}}.
+ * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
  */
 public final class EventApi {
     public void register(RoutesConfig routes) {
@@ -25,13 +25,11 @@ public final class EventApi {
                     reports.verifiedLines().orElse(null),
                     page.events().stream().map(Event::of).toList()));
         });
-        routes.get(
-                "/api/v1/audit/{line}",
-                ctx -> ctx.json(Event.of(EventRequests.event(Viewer.of(ctx).backend(), EventRequests.line(ctx)))));
+        routes.get("/api/v1/audit/{event}", ctx -> ctx.json(Event.of(EventRequests.event(ctx))));
     }
 
     /**
-     * @param since the time of the oldest event in memory
+     * @param since the time of the oldest event in memory that the user may see
      * @param verifiedLines the range of audit log lines whose hash chain is intact; null unless the user has access to
      *     all namespaces
      */
@@ -41,8 +39,10 @@ public final class EventApi {
             @Nullable VerifiedLines verifiedLines,
             List<Event> events) {}
 
+    /** @param line the line number in the audit log; null unless the user has access to all namespaces */
     record Event(
-            long line,
+            String id,
+            @Nullable Long line,
             Instant time,
             String kind,
             String namespace,
@@ -57,7 +57,8 @@ public final class EventApi {
             @Nullable Integer node) {
         static Event of(GatewayEvent event) {
             return new Event(
-                    event.line(),
+                    event.id().toString(),
+                    event.line().isEmpty() ? null : event.line().getAsLong(),
                     event.time(),
                     NamespaceJson.lowerCaseName(event.kind()),
                     event.namespace(),

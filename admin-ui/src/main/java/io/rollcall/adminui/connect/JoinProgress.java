@@ -44,7 +44,7 @@ public record JoinProgress(String namespace, int node, List<JoinStep> steps) {
                         backend.reports().events(query.inNamespace(ConsoleBackend.GATEWAY)).events().stream()
                                 .filter(event -> event.caller().endsWith(spiffePath)))
                 .filter(event -> event.time().isAfter(cutoff))
-                .max(Comparator.comparing(GatewayEvent::line));
+                .max(Comparator.comparing(GatewayEvent::id));
     }
 
     public boolean isConnected() {

@@ -1,12 +1,15 @@
 package io.rollcall.adminui.events;
 
+import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.Parameters;
+import io.rollcall.adminui.viewer.Viewer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -31,25 +34,37 @@ public final class EventRequests {
                 node == 0 ? OptionalInt.empty() : OptionalInt.of(node),
                 parameters.text("reason"),
                 parameters.text("text"),
-                parameters.number("before", Long.MAX_VALUE, 1, Long.MAX_VALUE),
+                before(parameters.text("before")),
                 parameters.number("size", defaultSize, 1, MAX_EVENTS));
     }
 
-    /** Returns the audit log line number in the request path, which identifies a single event. */
-    public static long line(Context ctx) {
-        try {
-            return Long.parseLong(ctx.pathParam("line"));
-        } catch (NumberFormatException e) {
-            throw new NotFoundResponse("Event not found. The event ID in the URL must be an audit log line number.");
+    private static Optional<EventId> before(String text) {
+        Optional<EventId> id = EventId.parse(text);
+        if (id.isEmpty() && !text.isEmpty()) {
+            throw new BadRequestResponse("before: " + text + " (expected: the ID of an event)");
         }
+        return id;
     }
 
-    /** @throws NotFoundResponse if the event does not exist or the user may not see it */
-    public static GatewayEvent event(ConsoleBackend backend, long line) {
-        return backend.reports().events(EventQuery.newest(1).beforeLine(line + 1)).events().stream()
-                .filter(event -> event.line() == line)
-                .findFirst()
+    /**
+     * Returns the event whose ID is in the request path.
+     *
+     * @throws NotFoundResponse if the event does not exist or the user may not see it
+     */
+    public static GatewayEvent event(Context ctx) {
+        ConsoleReports reports = Viewer.of(ctx).backend().reports();
+        return EventId.parse(ctx.pathParam("event"))
+                .flatMap(id -> find(reports, id))
                 .orElseThrow(() -> new NotFoundResponse(
-                        "Event " + line + " is not available in the console. It may still be in the audit log files."));
+                        "This event is not available in the console. It may still be in the audit log files."));
+    }
+
+    private static Optional<GatewayEvent> find(ConsoleReports reports, EventId id) {
+        EventQuery query = EventQuery.newest(1)
+                .inNamespace(id.namespace())
+                .olderThan(new EventId(id.namespace(), id.number() + 1));
+        return reports.events(query).events().stream()
+                .filter(event -> event.id().equals(id))
+                .findFirst();
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.adminui.events;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.VerifiedLines;
+import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.QueryString;
@@ -25,7 +26,7 @@ public record EventsModel(
      * events occur.
      */
     public boolean isNewest() {
-        return query.before() == Long.MAX_VALUE;
+        return query.before().isEmpty();
     }
 
     /** Returns the URL query string that selects the current page of events. */
@@ -34,15 +35,16 @@ public record EventsModel(
     }
 
     public String newestQueryString() {
-        return queryString(Long.MAX_VALUE);
+        return queryString(Optional.empty());
     }
 
     /** Returns the query string of the next page, which has older events. */
     public String olderQueryString() {
-        return queryString(page.events().get(page.events().size() - 1).line());
+        return queryString(
+                Optional.of(page.events().get(page.events().size() - 1).id()));
     }
 
-    private String queryString(long before) {
+    private String queryString(Optional<EventId> before) {
         return new QueryString()
                 .with("namespace", query.namespace().orElse(""))
                 .with("kind", query.kind().map(Parameters::enumValue).orElse(""))
@@ -53,7 +55,7 @@ public record EventsModel(
                                 : Integer.toString(query.node().getAsInt()))
                 .with("reason", query.reason())
                 .with("text", query.text())
-                .with("before", before == Long.MAX_VALUE ? "" : Long.toString(before))
+                .with("before", before.map(EventId::toString).orElse(""))
                 .toString();
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.adminui.events;
 
 import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
@@ -10,8 +11,7 @@ import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 
 /**
- * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{line}}, a single event
- * identified by its line number in the audit log.
+ * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{event}}, a single event.
  */
 public final class EventsPage {
     private static final int PAGE_SIZE = 100;
@@ -29,10 +29,9 @@ public final class EventsPage {
             EventQuery query = EventRequests.query(ctx, PAGE_SIZE);
             pages.renderLive(ctx, () -> listView(Viewer.of(ctx).backend(), query));
         });
-        routes.get("/events/{line}", ctx -> {
-            long line = EventRequests.line(ctx);
-            pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).backend(), line));
-        });
+        routes.get(
+                "/events/{event}",
+                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).backend(), EventRequests.event(ctx))));
     }
 
     private View listView(ConsoleBackend backend, EventQuery query) {
@@ -52,16 +51,15 @@ public final class EventsPage {
                 model);
     }
 
-    private View detailView(ConsoleBackend backend, long line) {
-        EventModel model = new EventModel(
-                EventRequests.event(backend, line), View.revision(backend.namespaces()), clock.instant());
+    private View detailView(ConsoleBackend backend, GatewayEvent event) {
+        EventModel model = new EventModel(event, View.revision(backend.namespaces()), clock.instant());
 
         return new View(
-                "Event " + line,
+                "Event",
                 "events",
                 "/api/v1/events",
                 model.revision(),
-                new ApiEquivalent("/api/v1/audit/" + line),
+                new ApiEquivalent("/api/v1/audit/" + event.id()),
                 "event.jte",
                 model);
     }

@@ -3,6 +3,7 @@ package io.rollcall.adminui.live;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ThreadMonitor;
+import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +45,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Map<StreamGroup.Scope, StreamGroup> groups = new HashMap<>(); // guarded by this
     private final AtomicLong tick = new AtomicLong();
+    private final Map<String, Long> lastChangeTicks = new ConcurrentHashMap<>();
+    private volatile long lastAgeRefreshTick;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread worker = new Thread(work, "console-live");
         worker.setDaemon(true);
@@ -68,11 +71,17 @@ public final class ChangeBroadcaster implements AutoCloseable {
     }
 
     /**
-     * Returns a counter that is incremented whenever open pages may be out of date. A cached rendering of a page is
-     * valid only while the counter is unchanged.
+     * Returns a number that increases whenever the pages of a user with these roles may be out of date. A cached
+     * rendering of a page is valid only while the number is unchanged. Changes in other namespaces do not count,
+     * because a user could otherwise detect them by observing when a page is rendered again (I1).
      */
-    public long tick() {
-        return tick.get();
+    public long tick(Access access) {
+        if (access.canViewAll()) {
+            return tick.get();
+        }
+        return access.namespaces().keySet().stream()
+                .mapToLong(name -> lastChangeTicks.getOrDefault(name, 0L))
+                .reduce(lastAgeRefreshTick, Math::max);
     }
 
     /**
@@ -118,7 +127,11 @@ public final class ChangeBroadcaster implements AutoCloseable {
         if (isAgeRefreshDue || !names.isEmpty()) {
             // Invalidate cached pages before notifying any stream, so that a browser that refreshes in response to an
             // event gets a page that includes the changes.
-            tick.incrementAndGet();
+            long current = tick.incrementAndGet();
+            names.forEach(name -> lastChangeTicks.put(name, current));
+            if (isAgeRefreshDue) {
+                lastAgeRefreshTick = current;
+            }
         }
         broadcast(names, isAgeRefreshDue, now);
         if (now - lastPing >= timings.pingInterval().toNanos()) {

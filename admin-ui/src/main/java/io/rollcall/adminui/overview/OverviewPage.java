@@ -38,18 +38,24 @@ public final class OverviewPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend())));
+        routes.get("/", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));
     }
 
-    private View view(ConsoleBackend backend) {
+    private View view(Viewer viewer) {
+        ConsoleBackend backend = viewer.backend();
         Instant now = clock.instant();
         GatewayView gateway = backend.gateway();
         List<NamespaceSummary> namespaces = backend.namespaces();
         OverviewBackend overview = backend.overview();
         Map<String, NamespaceHistory> histories = histories(namespaces, overview);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
-        Totals totals =
-                Totals.of(namespaces, histories.values(), overview.gatewayHistory(), overview.certificateExpiry(), now);
+        Totals totals = Totals.of(
+                namespaces,
+                histories.values(),
+                overview.gatewayHistory(),
+                viewer.access().canViewAll(),
+                overview.certificateExpiry(),
+                now);
         return new View(
                 "Overview",
                 "overview",

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param unhealthyHistory the number of suspected or failed nodes at each sampling time in the last hour
  * @param failedHistory the number of failed nodes at each sampling time in the last hour
  * @param heartbeats the number of heartbeats in each interval, summed over all namespaces
+ * @param showsLatency whether the user may see the call latency, which covers all namespaces
  * @param certificateExpiresIn the time until the gateway's certificate expires
  */
 public record Totals(
@@ -36,12 +37,14 @@ public record Totals(
         Samples failedHistory,
         Samples heartbeats,
         GatewayHistory gateway,
+        boolean showsLatency,
         Duration certificateExpiresIn) {
 
     static Totals of(
             List<NamespaceSummary> namespaces,
             Collection<NamespaceHistory> histories,
             GatewayHistory gateway,
+            boolean showsLatency,
             Instant certificateExpiry,
             Instant now) {
         return new Totals(
@@ -57,6 +60,7 @@ public record Totals(
                 Samples.sum(histories.stream().map(NamespaceHistory::failed).toList()),
                 Samples.sum(histories.stream().map(NamespaceHistory::heartbeats).toList()),
                 gateway,
+                showsLatency,
                 Duration.between(now, certificateExpiry));
     }
 
@@ -121,7 +125,9 @@ public record Totals(
 
     /** Returns the period that the sparklines cover. */
     public Duration window() {
-        return gateway.interval().multipliedBy(gateway.latencyMicros().size());
+        return gateway.interval()
+                .multipliedBy(
+                        Math.max(heartbeats.size(), gateway.latencyMicros().size()));
     }
 
     /** Returns whether the gateway's certificate expires within 14 days. */

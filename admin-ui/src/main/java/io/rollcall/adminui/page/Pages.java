@@ -6,11 +6,12 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.javalin.http.Context;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Renders HTML from precompiled templates. A normal page load returns the whole page. When an open page refreshes
@@ -25,10 +26,10 @@ public final class Pages {
     private final RefreshHandler refreshes;
 
     /**
-     * @param tick supplies a counter that is incremented whenever open pages need to refresh. Each increment
-     *     invalidates the cached renderings.
+     * @param tick returns a number that increases whenever the pages of users with the given roles need to refresh.
+     *     Each increase invalidates the cached renderings.
      */
-    public Pages(Assets assets, Navigation navigation, LongSupplier tick) {
+    public Pages(Assets assets, Navigation navigation, ToLongFunction<Access> tick) {
         this.assets = assets;
         this.navigation = navigation;
         this.refreshes = new RefreshHandler(tick);

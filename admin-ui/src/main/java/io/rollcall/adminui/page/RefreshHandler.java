@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -50,10 +50,10 @@ final class RefreshHandler {
             .weigher((ResponseKey responseKey, byte[] bytes) ->
                     responseKey.renderKey().url().length() + bytes.length)
             .build();
-    private final LongSupplier tick;
+    private final ToLongFunction<Access> tick;
 
-    /** @param tick supplies a counter that increases whenever open pages are signaled to refresh */
-    RefreshHandler(LongSupplier tick) {
+    /** @param tick returns a number that increases whenever the pages of users with the given roles need to refresh */
+    RefreshHandler(ToLongFunction<Access> tick) {
         this.tick = tick;
     }
 
@@ -75,8 +75,8 @@ final class RefreshHandler {
     }
 
     void respond(Context ctx, Supplier<RenderedView> view) {
-        RenderKey renderKey =
-                new RenderKey(Viewer.of(ctx).access(), ctx.path() + "?" + ctx.queryString(), tick.getAsLong());
+        Access access = Viewer.of(ctx).access();
+        RenderKey renderKey = new RenderKey(access, ctx.path() + "?" + ctx.queryString(), tick.applyAsLong(access));
         String shown = ctx.header(SHOWN_PARTS_HEADER);
         Set<String> hashes = shown == null ? Set.of() : Set.copyOf(List.of(shown.split(" ")));
         List<RenderedPart> changed = rendered.get(renderKey, key -> view.get()).without(hashes);

@@ -4,6 +4,7 @@ import io.rollcall.adminui.GatewayHistory;
 import io.rollcall.adminui.NamespaceHistory;
 import io.rollcall.adminui.NodeCells;
 import io.rollcall.adminui.OverviewBackend;
+import io.rollcall.adminui.Samples;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -31,15 +32,15 @@ final class PermittedOverview implements OverviewBackend {
     }
 
     /**
-     * Reports {@link GatewayHistory#bytes} and {@link GatewayHistory#excludedNamespaces} as 0 unless the user has
-     * access to all namespaces. These two values would reveal how many namespaces exist.
+     * Omits the measurements unless the user has access to all namespaces. The memory figures would reveal how many
+     * namespaces exist, and the latency would reveal when other tenants make calls.
      */
     @Override
     public GatewayHistory gatewayHistory() {
         GatewayHistory history = gateway.gatewayHistory();
         return access.canViewAll()
                 ? history
-                : new GatewayHistory(history.interval(), history.latencyMicros(), 0, history.maxBytes(), 0);
+                : new GatewayHistory(history.interval(), Samples.of(), 0, history.maxBytes(), 0);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.EventQuery;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Wraps {@link ConsoleReports} so that it returns reports only for the namespaces that the user may see. */
 final class PermittedReports implements ConsoleReports {
@@ -43,11 +44,7 @@ final class PermittedReports implements ConsoleReports {
         }
         EventPage page = gateway.events(query.within(access.namespaces().keySet()));
         return new EventPage(
-                page.events().stream()
-                        .map(GatewayEvent::withoutConsoleUserAddress)
-                        .toList(),
-                page.hasOlder(),
-                page.since());
+                page.events().stream().map(GatewayEvent::redacted).toList(), page.hasOlder(), page.since());
     }
 
     /**
@@ -67,12 +64,35 @@ final class PermittedReports implements ConsoleReports {
     }
 
     /**
-     * Every user may see the state of the gateway cluster, because that state reveals nothing about any individual
-     * namespace.
+     * Lists only the user's namespaces. The lag and the note concern the store that all tenants share, so they require
+     * access to all namespaces.
      */
     @Override
     public GatewayClusterView gatewayCluster() {
-        return gateway.gatewayCluster();
+        GatewayClusterView cluster = gateway.gatewayCluster();
+        return access.canViewAll()
+                ? cluster
+                : new GatewayClusterView(
+                        cluster.gateways().stream().map(this::redacted).toList(),
+                        visible(cluster.unownedNamespaces()),
+                        "");
+    }
+
+    private GatewayMemberView redacted(GatewayMemberView member) {
+        return new GatewayMemberView(
+                member.id(),
+                member.nodeAddress(),
+                member.consoleUrl(),
+                member.version(),
+                member.startedAt(),
+                visible(member.ownedNamespaces()),
+                member.isSelf(),
+                OptionalLong.empty(),
+                member.reportedAt());
+    }
+
+    private List<String> visible(List<String> namespaces) {
+        return namespaces.stream().filter(access::canView).toList();
     }
 
     @Override

@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -357,11 +358,12 @@ final class ClusterCoordinator implements PeerLinks.Membership, Reloadable, Auto
     /** Returns the status of the gateway cluster for display in the console. */
     GatewayClusterView status() {
         Registry registry = joinedRegistry;
-        Map<String, Long> ownedCounts = registry == null
+        Map<String, List<String>> byOwner = registry == null
                 ? Map.of()
                 : registry.all().stream()
                         .collect(Collectors.groupingBy(
-                                namespace -> store.owner(namespace.name()), Collectors.counting()));
+                                namespace -> store.owner(namespace.name()),
+                                Collectors.mapping(namespace -> namespace.name().value(), Collectors.toList())));
         List<GatewayMemberView> gateways = store.gateways().all().stream()
                 .map(gateway -> new GatewayMemberView(
                         gateway.id(),
@@ -369,12 +371,12 @@ final class ClusterCoordinator implements PeerLinks.Membership, Reloadable, Auto
                         gateway.console(),
                         gateway.version(),
                         gateway.since(),
-                        ownedCounts.getOrDefault(gateway.id(), 0L),
+                        byOwner.getOrDefault(gateway.id(), List.of()),
                         gateway.id().equals(seenRevision.gateway()),
-                        gateway.behind(),
+                        OptionalLong.of(gateway.behind()),
                         gateway.at()))
                 .toList();
-        return new GatewayClusterView(gateways, ownedCounts.getOrDefault("", 0L), maintenance.warning());
+        return new GatewayClusterView(gateways, byOwner.getOrDefault("", List.of()), maintenance.warning());
     }
 
     /**

@@ -26,17 +26,16 @@ final class ArchiveAlarms {
     }
 
     /**
-     * Raises a disk space alarm for each of the given archives, and clears that alarm for all other archives.
+     * Raises a disk space alarm for each of the given archives, and clears that alarm for all other archives. The
+     * alarm omits the size of a share, from which a tenant could compute the number of namespaces (I1).
      *
      * @param archives the names of the archives that exceed their share of the disk budget
-     * @param share the number of bytes that each archive gets when the disk budget is divided equally
      */
-    void updateOverShare(List<String> archives, long share) {
+    void updateOverShare(List<String> archives) {
         for (String archive : archives) {
             alarms.raise(
                     subject(archive),
-                    "the audit archive of " + archive + " exceeds its share of audit-max-size (" + share
-                            + " bytes per archive)",
+                    "the audit archive of " + archive + " exceeds its share of audit-max-size",
                     "this archive's oldest lines are deleted earlier than audit-retention specifies;"
                             + " other archives are not affected",
                     "raise audit-max-size, or search " + archiveFiles.archiveDirectory(archive)

@@ -229,7 +229,7 @@ final class AuditArchiver implements AutoCloseable {
                 sizes,
                 settings.get(Setting.AUDIT_MAX_SIZE) - UNARCHIVED_FILES * settings.get(Setting.AUDIT_FILE_SIZE),
                 maxBytes);
-        alarms.updateOverShare(policy.overShare(), policy.share());
+        alarms.updateOverShare(policy.overShare());
         for (Map.Entry<String, Integer> deletion : policy.toDelete().entrySet()) {
             prune(deletion.getKey(), all.getOrDefault(deletion.getKey(), new TreeMap<>()), deletion.getValue(), "size");
         }

@@ -2,12 +2,14 @@ package io.rollcall.server.audit;
 
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventId;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,15 +23,16 @@ final class EventDescriber {
         this.event = event;
     }
 
-    static GatewayEvent of(long line, AuditEvent event) {
+    static GatewayEvent of(EventId id, long line, AuditEvent event) {
         EventDescriber describer = new EventDescriber(event);
         String reason = describer.text("reason");
         Optional<ChangeDescriber> changes = describer.changes();
         return new GatewayEvent(
-                line,
+                id,
+                OptionalLong.of(line),
                 event.time(),
                 describer.kind(),
-                describer.text("namespace"),
+                namespace(event),
                 describer.capitalized(changes.map(ChangeDescriber::summary).orElseGet(describer::sentence)),
                 changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())),
                 event.hasKind(Kind.CERTIFICATE_REFUSED) ? describer.text("claimed") : describer.text("caller"),
@@ -40,6 +43,11 @@ final class EventDescriber {
                 describer.text("message"),
                 reason.isEmpty() ? "" : Remedies.of(reason),
                 describer.node());
+    }
+
+    /** Returns the namespace whose users may see the event, or an empty string for a gateway-wide event. */
+    static String namespace(AuditEvent event) {
+        return new EventDescriber(event).text("namespace");
     }
 
     private String text(String name) {
@@ -100,9 +108,7 @@ final class EventDescriber {
             case RESUMED -> "the audit log is writable again; writes had been failing since " + text("failed_since");
             case LOST -> text("events") + " audit events were dropped because the queue was full";
             case CHANGE -> "the registry changed";
-            case NOT_COMMITTED ->
-                "the changes in lines " + text("first_line") + " to " + text("last_line")
-                        + " of the audit log were not committed";
+            case NOT_COMMITTED -> "changes were written to the audit log, but were not committed";
             case REFUSAL -> "a " + text("method") + " request from " + callerName("a caller") + " was refused";
             case SUMMED_UP ->
                 text("message").isEmpty()

@@ -1,7 +1,9 @@
 package io.rollcall.server.audit;
 
+import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.NamespaceName;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -24,9 +27,9 @@ import java.util.function.Consumer;
  *
  * <pre>
  *   a change is written:      the event waits in the "uncommitted" map
- *   its commit succeeds:      the event moves to the "byLine" map, where queries find it
+ *   its commit succeeds:      the event moves to the "byId" map, where queries find it
  *   its commit fails:         the event is dropped
- *   another event is written: the event goes directly to the "byLine" map
+ *   another event is written: the event goes directly to the "byId" map
  * </pre>
  *
  * <p>Events are grouped by namespace and kind. When the total size of all events exceeds {@value #MAX_BYTES} bytes, the
@@ -44,14 +47,15 @@ final class RecentEvents {
      */
     private static final int EVICTION_DIVISOR = 16;
 
-    private final ConcurrentNavigableMap<Long, GatewayEvent> byLine = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<EventId, GatewayEvent> byId = new ConcurrentSkipListMap<>();
     /**
-     * The line numbers of the events in each group (one group per namespace and event kind), oldest first. This map,
+     * The IDs of the events in each group (one group per namespace and event kind), oldest first. This map,
      * {@link #uncommitted} and {@code bytes} are guarded by {@code this}.
      */
-    private final Map<Group, Deque<Long>> groups = new HashMap<>();
+    private final Map<Group, Deque<EventId>> groups = new HashMap<>();
 
     private final Map<String, List<GatewayEvent>> uncommitted = new HashMap<>();
+    private final Map<String, EventId> lastIds = new ConcurrentHashMap<>();
     private final int maxBytes;
     private long bytes;
     private volatile Consumer<Optional<NamespaceName>> listener = namespace -> {};
@@ -80,7 +84,7 @@ final class RecentEvents {
     void written(List<AuditEvent> lines, long last) {
         long line = last - lines.size();
         for (AuditEvent auditEvent : lines) {
-            GatewayEvent event = EventDescriber.of(++line, auditEvent);
+            GatewayEvent event = EventDescriber.of(nextId(auditEvent), ++line, auditEvent);
             if (auditEvent.hasKind(Kind.CHANGE)) {
                 addUncommitted(event);
             } else {
@@ -90,6 +94,13 @@ final class RecentEvents {
                         .map(NamespaceName::new));
             }
         }
+    }
+
+    private EventId nextId(AuditEvent event) {
+        String namespace = EventDescriber.namespace(event);
+        return lastIds.compute(
+                namespace.isEmpty() ? ConsoleBackend.GATEWAY : namespace,
+                (name, last) -> (last == null ? new EventId(name, 0) : last).next(event.time()));
     }
 
     private synchronized void addUncommitted(GatewayEvent change) {
@@ -112,9 +123,9 @@ final class RecentEvents {
     }
 
     private synchronized void add(GatewayEvent event) {
-        byLine.put(event.line(), event);
+        byId.put(event.id(), event);
         groups.computeIfAbsent(new Group(event.namespace(), event.kind()), group -> new ArrayDeque<>())
-                .add(event.line());
+                .add(event.id());
         bytes += bytes(event);
         while (bytes > maxBytes) {
             dropOldest();
@@ -122,10 +133,10 @@ final class RecentEvents {
     }
 
     private void dropOldest() {
-        Deque<Long> largest =
+        Deque<EventId> largest =
                 groups.values().stream().max(Comparator.comparing(Deque::size)).orElseThrow();
         for (int dropped = largest.size() / EVICTION_DIVISOR; dropped >= 0; dropped--) {
-            GatewayEvent event = byLine.remove(largest.remove());
+            GatewayEvent event = byId.remove(largest.remove());
             bytes -= event == null ? 0 : bytes(event);
         }
         groups.values().removeIf(Deque::isEmpty);
@@ -133,7 +144,7 @@ final class RecentEvents {
 
     /** Returns the approximate memory usage of an event, in bytes. */
     private static int bytes(GatewayEvent event) {
-        int fixed = 600; // the event object, its String objects and its entries in byLine and groups
+        int fixed = 600; // the event object, its String objects and its entries in byId and groups
         int texts = event.descriptions().stream()
                 .mapToInt(text -> 60 + text.length())
                 .sum();
@@ -148,20 +159,19 @@ final class RecentEvents {
 
     EventPage find(EventQuery query) {
         List<GatewayEvent> found = new ArrayList<>();
-        for (GatewayEvent event :
-                byLine.headMap(query.before(), false).descendingMap().values()) {
+        var candidates = query.before().map(byId::headMap).orElse(byId);
+        for (GatewayEvent event : candidates.descendingMap().values()) {
             if (query.matches(event)) {
                 if (found.size() == query.limit()) {
-                    return new EventPage(found, true, since());
+                    return new EventPage(found, true, since(query));
                 }
                 found.add(event);
             }
         }
-        return new EventPage(found, false, since());
+        return new EventPage(found, false, since(query));
     }
 
-    private Optional<Instant> since() {
-        return Optional.ofNullable(byLine.firstEntry())
-                .map(oldest -> oldest.getValue().time());
+    private Optional<Instant> since(EventQuery query) {
+        return byId.values().stream().filter(query::isVisible).findFirst().map(GatewayEvent::time);
     }
 }

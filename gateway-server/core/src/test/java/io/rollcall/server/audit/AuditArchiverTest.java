@@ -201,6 +201,9 @@ class AuditArchiverTest {
         assertThat(alarms.all())
                 .extracting(Alarm::subject)
                 .doesNotContain(Subject.of(AlarmType.AUDIT_SHARE, new NamespaceName("beta")));
+        assertThat(alarms.forNamespace(Optional.of(new NamespaceName("alpha"))))
+                .as("the size of a share would reveal the number of namespaces")
+                .noneMatch(alarm -> alarm.problem().matches(".*\\d.*"));
         assertThat(directory.verify(headOf(trail))).isEqualTo("ok");
         ChainVerifier verifier = new ChainVerifier(directory.path, null, (seq, text) -> {});
         assertThat(verifier.verify()).isEmpty();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.identity.HandshakeFailure;
@@ -16,8 +17,10 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -80,10 +83,10 @@ class RecentEventsTest extends AuditTrailFixture {
         trail.record(List.of(refusal("alpha", 3)));
         List<GatewayEvent> shown = trail.recent().find(EventQuery.newest(3)).events();
         assertThat(shown).extracting(GatewayEvent::message).containsExactly("3", "2", "1");
-        assertThat(shown.get(0).line()).isEqualTo(directory.all().size());
+        assertThat(shown.get(0).line()).hasValue(directory.all().size());
         assertThat(directory
                         .all()
-                        .get((int) shown.get(1).line() - 1)
+                        .get((int) shown.get(1).line().orElseThrow() - 1)
                         .get("message")
                         .asText())
                 .isEqualTo("2");
@@ -120,7 +123,7 @@ class RecentEventsTest extends AuditTrailFixture {
         List<GatewayEvent> flood =
                 small.find(EventQuery.newest(2_000).inNamespace("alpha")).events();
         assertThat(flood).hasSizeBetween(80, 170);
-        assertThat(flood.get(0).line()).isEqualTo(1_999);
+        assertThat(flood.get(0).line()).hasValue(1_999);
     }
 
     @Test
@@ -134,10 +137,11 @@ class RecentEventsTest extends AuditTrailFixture {
         List<Long> seen = new ArrayList<>();
         EventQuery query = EventQuery.newest(10);
         EventPage page = recent.find(query);
-        page.events().forEach(event -> seen.add(event.line()));
+        page.events().forEach(event -> seen.add(event.line().orElseThrow()));
         while (page.hasOlder()) {
-            page = recent.find(query.beforeLine(seen.get(seen.size() - 1)));
-            page.events().forEach(event -> seen.add(event.line()));
+            page = recent.find(
+                    query.olderThan(page.events().get(page.events().size() - 1).id()));
+            page.events().forEach(event -> seen.add(event.line().orElseThrow()));
         }
         assertThat(seen)
                 .containsExactlyElementsOf(IntStream.iterate(25, line -> line > 0, line -> line - 1)
@@ -154,6 +158,48 @@ class RecentEventsTest extends AuditTrailFixture {
                 .satisfies(line -> assertThat(line.get("message").asText()).isEqualTo("a?????é"));
         assertThat(trail.recent().find(EventQuery.newest(1)).events().get(0).message())
                 .isEqualTo("a?????é");
+    }
+
+    @Test
+    void i1_aTenantsEvents_areTheSame_whateverOtherTenantsDo() {
+        Instant start = clock.instant();
+        RecentEvents quiet = new RecentEvents();
+        RecentEvents busy = new RecentEvents();
+        busy.written(List.of(AuditEvent.of(start.minusSeconds(60), Kind.REFUSAL).in(new NamespaceName("beta"))), 1);
+        for (int i = 1; i <= 3; i++) {
+            quiet.written(List.of(notCommitted(start, i)), i);
+            busy.written(List.of(refusal("beta", i), notCommitted(start, 2 * i + 1)), 2 * i + 1);
+        }
+
+        EventQuery query = EventQuery.newest(2).within(Set.of("alpha"));
+        EventPage expected = quiet.find(query);
+        EventPage actual = busy.find(query);
+        assertThat(actual.events())
+                .map(GatewayEvent::redacted)
+                .hasSize(2)
+                .isEqualTo(
+                        expected.events().stream().map(GatewayEvent::redacted).toList());
+        assertThat(actual.since()).isEqualTo(expected.since());
+    }
+
+    private static AuditEvent notCommitted(Instant time, long line) {
+        return AuditEvent.of(time, Kind.NOT_COMMITTED)
+                .in(ALPHA)
+                .with("first_line", line)
+                .with("last_line", line);
+    }
+
+    @Test
+    void i1_theAddressOfAConsoleUser_isHiddenFromTenants_alsoInARegistryChange() {
+        AuditEvent removal = AuditEvent.of(clock.instant(), Kind.CHANGE)
+                .in(ALPHA)
+                .with("caller", "console/admin")
+                .with("from", "10.9.8.7");
+
+        GatewayEvent event = EventDescriber.of(new EventId("alpha", 1), 1, removal);
+
+        assertThat(event.address()).isEqualTo("10.9.8.7");
+        assertThat(event.redacted().address()).isEmpty();
     }
 
     private AuditEvent refusal(String namespace, int number) {

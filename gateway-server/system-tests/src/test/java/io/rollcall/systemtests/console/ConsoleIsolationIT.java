@@ -36,7 +36,7 @@ class ConsoleIsolationIT {
      */
     private static final int OTHER_NODE_ID = 777_000_777;
 
-    private static final Pattern LINE = Pattern.compile("\"line\":(\\d+)");
+    private static final Pattern EVENT_ID = Pattern.compile("\"id\":\"([^\"]+)");
 
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(builder -> builder.nodes(
@@ -52,9 +52,9 @@ class ConsoleIsolationIT {
         admin.signIn("admin", gateway.consolePassword());
         assertThat(admin.page("/namespaces/" + OTHER_NAMESPACE))
                 .contains("marked", "data-node-id=\"" + OTHER_NODE_ID + "\"");
-        Matcher line = await("an event of the other tenant")
-                .until(() -> LINE.matcher(admin.page("/api/v1/audit?namespace=" + OTHER_NAMESPACE)), Matcher::find);
-        String event = line.group(1);
+        Matcher id = await("an event of the other tenant")
+                .until(() -> EVENT_ID.matcher(admin.page("/api/v1/audit?namespace=" + OTHER_NAMESPACE)), Matcher::find);
+        String event = id.group(1);
         String before = admin.page("/api/v1/namespaces/" + OTHER_NAMESPACE);
         ConsoleHttp anna = new ConsoleHttp(gateway);
         anna.signIn("anna", admin.addAccount("anna", "administrator", "alpha"));

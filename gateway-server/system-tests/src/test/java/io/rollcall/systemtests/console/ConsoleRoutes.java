@@ -54,12 +54,12 @@ final class ConsoleRoutes {
     /**
      * Returns the route's path, with placeholders such as <code>{id}</code> replaced by the given values.
      *
-     * @param line a line number in the audit log, for routes that show a single audit event
+     * @param event the ID of an event, for routes that show a single audit event
      */
-    static String path(String route, String namespace, int node, String line) {
+    static String path(String route, String namespace, int node, String event) {
         return route.replace("{name}", namespace)
                 .replace("{id}", Integer.toString(node))
-                .replace("{line}", line)
+                .replace("{event}", event)
                 .replace("{user}", "admin")
                 .replaceAll("\\{\\w+}", "none");
     }

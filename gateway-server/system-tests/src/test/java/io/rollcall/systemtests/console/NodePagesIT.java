@@ -143,8 +143,8 @@ class NodePagesIT extends ChromiumIT {
                 .recordedEvents
                 .add(SampleEvents.refusal(5, "vision-train", 60, "node/17", "BAD_FIELD", hostile));
         Page page = signedIn(ColorScheme.LIGHT, 320);
-        for (String path :
-                List.of("/events", "/events/5", "/namespaces/vision-train", "/namespaces/vision-train/nodes/17")) {
+        for (String path : List.of(
+                "/events", "/events/vision-train-5", "/namespaces/vision-train", "/namespaces/vision-train/nodes/17")) {
             page.navigate(url(path));
             assertThat(page.locator("main")).containsText("<script>window.owned=1</script>");
             assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");

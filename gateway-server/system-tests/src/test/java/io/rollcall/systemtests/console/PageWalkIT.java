@@ -47,7 +47,7 @@ class PageWalkIT extends ChromiumIT {
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
             "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
             "/events",
-            "/events/5",
+            "/events/gateway-5",
             "/security",
             "/gateways",
             "/connect?namespace=vision-train&node=17",
