@@ -14,6 +14,7 @@
     @endif
     <form class="form" method="post" action="/accounts/${name}/access">
         <input type="hidden" name="csrf" value="${model.csrf()}">
+        <input type="hidden" name="version" value="${model.account().editVersion()}">
         @template.part.access(access = model.access())
         <button class="button primary" type="submit" disabled="${model.isLastManager()}">Save</button>
     </form>
@@ -24,6 +25,7 @@
     <p>${name} gets a one-time password and is signed out of all sessions. The current password stops working.</p>
     <form method="post" action="/accounts/${name}/password">
         <input type="hidden" name="csrf" value="${model.csrf()}">
+        <input type="hidden" name="version" value="${model.account().editVersion()}">
         <button class="button" type="submit">Reset password</button>
     </form>
 </section>
@@ -32,6 +34,7 @@
     <p>${name} is signed out of all sessions and cannot sign in again. API tokens that ${name} created stay valid.</p>
     <form method="post" action="/accounts/${name}/remove">
         <input type="hidden" name="csrf" value="${model.csrf()}">
+        <input type="hidden" name="version" value="${model.account().editVersion()}">
         <button class="button" type="submit" disabled="${model.isLastManager()}">Remove ${name}</button>
     </form>
 </section>

@@ -3,7 +3,7 @@
 <div class="page">
 <h1>Accounts</h1>
 @if(model.issued() != null)
-    @template.part.issued(issued = model.issued(), title = "One-time password for", note = "The user must change it at the first sign-in.")
+    @template.part.issued(issued = model.issued(), title = "One-time password for", note = "It expires in 24 hours. The user must change it at the first sign-in.")
 @endif
 <div class="split">
     <section class="card" aria-labelledby="h-accounts">
@@ -15,7 +15,7 @@
                 <tr data-user="${account.name()}">
                     <th scope="row" class="wrap"><a href="/accounts/${account.name()}">${account.name()}</a>@if(account.name().equals(model.user())) <span class="tag">you</span>@endif</th>
                     <td data-label="Access" class="wrap">${account.access().describe()}</td>
-                    <td data-label="Password">@if(account.hasOneTimePassword())one-time password@else<span class="muted">set by user</span>@endif</td>
+                    <td data-label="Password">@if(account.hasOneTimePassword())one-time password@if(account.isPasswordExpired(model.now())) <span class="tag">expired</span>@endif@else<span class="muted">set by user</span>@endif</td>
                 </tr>
             @endfor
             </tbody>

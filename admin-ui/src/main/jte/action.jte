@@ -8,6 +8,7 @@
     <ul>@for(var consequence : form.consequences())<li>${consequence}</li>@endfor</ul>
     <form class="form" method="post">
         <input type="hidden" name="csrf" value="${model.csrf()}">
+        <input type="hidden" name="version" value="${form.version()}">
         @for(var field : form.fields())
         <label for="${field.name()}">${field.label()}</label>
         <input id="${field.name()}" name="${field.name()}" value="${field.value()}" maxlength="300" required autocomplete="off" autocapitalize="none" spellcheck="false" aria-describedby="${field.name()}-hint">

@@ -24,6 +24,7 @@
                     <td>
                         <form method="post" action="/tokens/${token.name()}/remove">
                             <input type="hidden" name="csrf" value="${model.csrf()}">
+                            <input type="hidden" name="version" value="${token.version()}">
                             <button class="button" type="submit">Remove<span class="sr"> ${token.name()}</span></button>
                         </form>
                     </td>

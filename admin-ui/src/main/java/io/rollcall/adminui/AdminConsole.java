@@ -192,7 +192,7 @@ public final class AdminConsole implements AutoCloseable {
         SslContextFactory.Server tls =
                 HttpsConnector.tls(PemIdentity.read(settings.certificateChain(), settings.privateKey()));
         Assets assets = new Assets();
-        Accounts accounts = Accounts.open(store, settings.dataDir(), random);
+        Accounts accounts = Accounts.open(store, settings.dataDir(), random, clock);
         ApiTokens tokens = new ApiTokens(store, random, clock);
         ScrapeToken scrapeToken = ScrapeToken.open(settings.dataDir(), tokens, random);
         Sessions sessions = new Sessions(
@@ -240,7 +240,7 @@ public final class AdminConsole implements AutoCloseable {
                     .ifPresent(page -> page.register(config.routes));
             new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
-            new AccountsPage(accounts, pages, actions).register(config.routes);
+            new AccountsPage(accounts, pages, actions, clock).register(config.routes);
             new TokensPage(tokens, pages, actions, clock).register(config.routes);
             new OverviewPage(navigation, pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);

@@ -1,5 +1,8 @@
 package io.rollcall.adminui;
 
+import io.rollcall.adminui.ConsoleStore.Change;
+import java.util.List;
+
 /**
  * The part of {@link ConsoleBackend} that modifies a namespace's registry of nodes. Each method uses the same write
  * path as the gRPC API, so its change is durable by the time the method returns. A method may block for a few seconds
@@ -31,8 +34,15 @@ public interface ConsoleActions {
      *
      * @param user the user's name
      * @param address the IP address of the user's browser
+     * @param conditions the conditions for every write to the {@link ConsoleStore} on this user's behalf. They fail if
+     *     the user's account is changed or removed while the request is in progress.
      */
-    record Actor(String user, String address) {}
+    record Actor(String user, String address, List<Change> conditions) {
+        /** Creates an actor who has no console account. */
+        public Actor(String user, String address) {
+            this(user, address, List.of());
+        }
+    }
 
     /**
      * Thrown when an action is refused. The message is shown to the user and explains what was or was not done, and

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -14,7 +15,9 @@ import java.util.regex.Pattern;
  * When a method returns, the change is durable and in effect on this gateway. Other gateways that share the
  * {@link ConsoleStore} apply the change shortly afterward.
  *
- * <p>A method throws an {@link IOException} if the change cannot be stored. In that case nothing has changed.
+ * <p>A method throws an {@link IOException} if the change cannot be stored. In that case nothing has changed. The
+ * exception is a {@link WriteConflictException} if another request changed the block, the override or the actor's
+ * account first.
  */
 public interface ConsoleAdmission {
 
@@ -31,29 +34,27 @@ public interface ConsoleAdmission {
     void block(Actor actor, MemberCertificate certificate, String reason) throws IOException, ActionRefusedException;
 
     /**
-     * Unblocks a certificate.
-     *
-     * @throws ActionRefusedException if the certificate is not blocked
+     * Removes a block, which must be one of the current {@link #blocks}.
      */
-    void unblock(MemberCertificate certificate) throws IOException, ActionRefusedException;
+    void unblock(Actor actor, CertificateBlock block) throws IOException, ActionRefusedException;
 
     /**
      * Overrides the configured value of a namespace's quota. The new value applies to all subsequent calls from nodes.
      *
      * @param quota the name of the setting, such as {@code quota-nodes}
      * @param value the new value in configuration syntax, such as {@code 500} or {@code 16MiB}
+     * @param previous the override that the user intends to replace, or empty if the configured value is in effect
      * @throws ActionRefusedException if the value is invalid for this setting; the error message is the same as for an
      *     invalid value in the configuration file
      */
-    void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
+    void changeQuota(
+            Actor actor, String namespace, String quota, String value, String reason, Optional<QuotaChange> previous)
             throws IOException, ActionRefusedException;
 
     /**
      * Removes an administrator's override of a quota, so that the value from the configuration applies again.
-     *
-     * @throws ActionRefusedException if the configured value is already in effect
      */
-    void restoreQuota(String namespace, String quota) throws IOException, ActionRefusedException;
+    void restoreQuota(Actor actor, QuotaChange override) throws IOException, ActionRefusedException;
 
     /**
      * Identifies a certificate by its holder and serial number, both of which the CA signs. Blocking by fingerprint

@@ -49,6 +49,8 @@ public interface ConsoleAudit {
     enum RefusalReason {
         /** The user name or the password is wrong. */
         WRONG_PASSWORD,
+        /** The one-time password is correct, but has expired. */
+        PASSWORD_EXPIRED,
         /** The client must wait, because too many sign-in attempts from its network have failed. */
         TOO_MANY_ATTEMPTS,
         /** The gateway is already checking as many passwords as it can. */

@@ -9,22 +9,30 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.ConsoleStore.Kind;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A write-through cache of all records of one kind in a {@link ConsoleStore}. Changes made by other gateways that share
- * the store appear automatically. Thread-safe, but callers need their own lock to make a read-modify-write atomic.
+ * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
+ * has that record. Thread-safe.
  *
  * @param <T> the Java record type that is stored
  */
@@ -50,7 +58,17 @@ public final class StoredRecords<T> {
     private final Kind kind;
     private final Class<T> type;
     private final Consumer<T> onChange;
-    private final Map<String, T> byKey = new ConcurrentHashMap<>();
+    private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
+
+    /**
+     * The keys whose cached value may be newer than the store's next notification. The set is bounded, because a store
+     * that is not shared never sends the notification that removes a key.
+     */
+    private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
+            Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
+
+    /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
+    private record Cached<T>(T value, @Nullable String json) {}
 
     /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
     public StoredRecords(ConsoleStore store, Kind kind, Class<T> type) throws IOException {
@@ -60,8 +78,8 @@ public final class StoredRecords<T> {
     /**
      * Loads the records and registers a change listener.
      *
-     * @param onChange called with each added or removed record, after the change is visible and before {@link #put} or
-     *     {@link #remove} returns. The callback may run on any thread and must not block or throw
+     * @param onChange called with each added or removed record, after the change is visible and before
+     *     {@link #replace} returns. The callback may run on any thread and must not block or throw
      */
     public StoredRecords(ConsoleStore store, Kind kind, Class<T> type, Consumer<T> onChange) throws IOException {
         this.store = store;
@@ -72,7 +90,8 @@ public final class StoredRecords<T> {
             for (Map.Entry<String, String> stored :
                     store.all(kind, this::onStoreChange).entrySet()) {
                 try {
-                    byKey.put(stored.getKey(), JSON.readValue(stored.getValue(), type));
+                    byKey.put(
+                            stored.getKey(), new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue()));
                 } catch (JsonProcessingException e) {
                     throw new IOException(
                             "the console's stored " + kind + " record '" + stored.getKey()
@@ -87,17 +106,22 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Applies a change reported by the store. When several gateways write the same record, the order of the store's
-     * reports determines the final value. This method therefore waits for any local write in progress. Without the
-     * wait, the local write could overwrite a newer value in the cache.
+     * Applies a change reported by the store. After this gateway has written a record twice, the notification of the
+     * first write must not undo the second write in the cache, so the latest value is read from the store instead.
      */
     private synchronized void onStoreChange(String key, @Nullable String json) {
-        if (json == null) {
-            evict(key);
-            return;
+        String latest = json;
+        if (Objects.equals(json, cachedJson(key))) {
+            aheadOfNotifications.remove(key);
+        } else if (aheadOfNotifications.contains(key)) {
+            try {
+                latest = store.get(kind, key);
+            } catch (IOException e) {
+                log.warn("Cannot read a console {} record; using the last reported value: {}", kind, e.getMessage());
+            }
         }
         try {
-            cache(key, JSON.readValue(json, type));
+            load(key, latest);
         } catch (JsonProcessingException e) {
             log.error(
                     "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
@@ -108,75 +132,104 @@ public final class StoredRecords<T> {
     }
 
     public Optional<T> get(String key) {
-        return Optional.ofNullable(byKey.get(key));
+        return Optional.ofNullable(byKey.get(key)).map(Cached::value);
     }
 
     /** Returns a copy of all records, in no particular order. */
     public Collection<T> all() {
-        return List.copyOf(byKey.values());
+        return byKey.values().stream().map(Cached::value).toList();
     }
 
-    /** Returns the keys of the matching records. */
-    public List<String> keys(Predicate<T> filter) {
+    /** Returns a copy of the matching records, by key. */
+    public Map<String, T> matching(Predicate<T> filter) {
         return byKey.entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue().value()))
                 .filter(entry -> filter.test(entry.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    /** Writes a record to the store and then to the cache. */
-    public synchronized void put(String key, T value) throws IOException {
-        store.put(kind, key, toJson(value));
-        cache(key, value);
-    }
-
-    /** Removes a record from the store and then from the cache. */
-    public synchronized void remove(String key) throws IOException {
-        store.remove(kind, key);
-        evict(key);
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /**
-     * Caches a record immediately and tries to write it to the store. If the write fails, the record is lost on
-     * restart.
+     * Returns a condition for another write. The condition holds if the record passes the test now, and is still
+     * unchanged at the time of the write.
      */
-    public synchronized void putBestEffort(String key, T value) {
-        cache(key, value);
-        try {
-            store.put(kind, key, toJson(value));
-        } catch (IOException e) {
-            log.warn(
-                    "Cannot store a console {} record, so it will be lost when the gateway restarts: {}",
-                    kind,
-                    e.getMessage());
-        }
+    public Change condition(String key, Predicate<T> test) {
+        Cached<T> cached = byKey.get(key);
+        // No record has an empty value, so a condition that expects one always fails.
+        return Change.check(kind, key, cached != null && test.test(cached.value()) ? cached.json() : "");
     }
 
     /**
-     * Removes a record from the cache immediately and tries to delete it from the store. If that fails, the record
-     * reappears on restart.
+     * Creates, replaces or removes a record, first in the store and then in the cache.
+     *
+     * @param expected the record on which the caller based its decision, or null if there was none
+     * @param value the new record, or null to remove the record
+     * @param others conditions on other records, and changes to uncached records, for the same transaction
+     * @throws WriteConflictException if the record is no longer {@code expected}, or one of the other conditions fails;
+     *     {@link #get} then returns the latest record
      */
-    public synchronized void removeBestEffort(String key) {
-        evict(key);
+    public synchronized void replace(String key, @Nullable T expected, @Nullable T value, List<Change> others)
+            throws IOException {
+        if (!Objects.equals(expected, get(key).orElse(null))) {
+            throw new WriteConflictException();
+        }
+        String json = value == null ? null : toJson(value);
+        List<Change> changes = new ArrayList<>(others);
+        changes.add(new Change(kind, key, cachedJson(key), json));
+        if (!store.commit(changes)) {
+            reload(key);
+            throw new WriteConflictException();
+        }
+        aheadOfNotifications.add(key);
+        cache(key, value, json);
+    }
+
+    /**
+     * Like {@link #replace}, but if the store is unwritable, changes only the cache. That change is lost on restart.
+     *
+     * @return false if the write was refused because of a conflict
+     */
+    public synchronized boolean replaceBestEffort(
+            String key, @Nullable T expected, @Nullable T value, List<Change> others) {
         try {
-            store.remove(kind, key);
+            replace(key, expected, value, others);
+        } catch (WriteConflictException e) {
+            return false;
         } catch (IOException e) {
             log.warn(
-                    "Cannot delete a console {} record, so it will reappear when the gateway restarts: {}",
+                    "Cannot store a change to a console {} record, so it will be lost when the gateway restarts: {}",
                     kind,
                     e.getMessage());
+            cache(key, value, cachedJson(key));
+        }
+        return true;
+    }
+
+    private void reload(String key) throws IOException {
+        String latest = store.get(kind, key);
+        if (!Objects.equals(latest, cachedJson(key))) {
+            aheadOfNotifications.add(key);
+            load(key, latest);
         }
     }
 
-    private void cache(String key, T value) {
-        byKey.put(key, value);
-        onChange.accept(value);
+    private @Nullable String cachedJson(String key) {
+        Cached<T> cached = byKey.get(key);
+        return cached == null ? null : cached.json();
     }
 
-    private void evict(String key) {
-        T removed = byKey.remove(key);
+    private void load(String key, @Nullable String json) throws JsonProcessingException {
+        cache(key, json == null ? null : JSON.readValue(json, type), json);
+    }
+
+    private void cache(String key, @Nullable T value, @Nullable String json) {
+        if (value != null) {
+            byKey.put(key, new Cached<>(value, json));
+            onChange.accept(value);
+            return;
+        }
+        Cached<T> removed = byKey.remove(key);
         if (removed != null) {
-            onChange.accept(removed);
+            onChange.accept(removed.value());
         }
     }
 

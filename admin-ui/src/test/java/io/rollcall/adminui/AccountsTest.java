@@ -186,6 +186,19 @@ class AccountsTest extends ConsoleTest {
         assertThat(fixture.audit.entries()).contains("action: admin from 127.0.0.1: remove-api-token second");
     }
 
+    @Test
+    void expiredToken_freesItsName_andIssuedPasswordsExpire() throws Exception {
+        fixture.createToken("job", "viewer");
+        String oneTimePassword = ConsoleFixture.secret(add("anna", ConsoleFixture.access("viewer")));
+        fixture.advanceTime(Duration.ofDays(30));
+        assertThat(withToken("/api/v1/namespaces", fixture.createToken("job", "viewer"))
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(fixture.signedIn().get("/tokens").body()).containsOnlyOnce("data-token=\"job\"");
+        assertThat(fixture.newBrowser().signInAs("anna", oneTimePassword).body())
+                .contains("has expired");
+    }
+
     private HttpResponse<String> withToken(String path, String token) {
         return fixture.newBrowser().get(path, "Authorization", "Bearer " + token);
     }

@@ -26,24 +26,25 @@ public final class FakeAdmission implements ConsoleAdmission {
     }
 
     @Override
-    public void unblock(MemberCertificate certificate) {
-        blocks.removeIf(block -> block.certificate().equals(certificate));
+    public void unblock(Actor actor, CertificateBlock block) {
+        blocks.remove(block);
     }
 
     @Override
-    public void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
+    public void changeQuota(
+            Actor actor, String namespace, String quota, String value, String reason, Optional<QuotaChange> previous)
             throws ActionRefusedException {
         if (!value.matches("\\d+")) {
             throw new ActionRefusedException(
                     "Nothing was changed: " + quota + ": '" + value + "' (expected a number).");
         }
-        restoreQuota(namespace, quota);
+        previous.ifPresent(changes::remove);
         changes.add(new QuotaChange(namespace, quota, value, actor.user(), Instant.now(), reason));
     }
 
     @Override
-    public void restoreQuota(String namespace, String quota) {
-        changes.removeIf(change -> matches(change, namespace, quota));
+    public void restoreQuota(Actor actor, QuotaChange override) {
+        changes.remove(override);
     }
 
     Optional<QuotaChange> change(String namespace, String quota) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,17 @@ import org.jspecify.annotations.Nullable;
  * An in-memory {@link ConsoleStore} that can be reused across console restarts or shared by several consoles. After
  * {@code setFailing(true)}, every write throws and changes nothing.
  */
-final class FakeConsoleStore implements ConsoleStore {
+public final class FakeConsoleStore implements ConsoleStore {
     private final Map<Kind, Map<String, String>> records = new TreeMap<>();
     private final Map<Kind, List<Listener>> listeners = new TreeMap<>();
     private final List<Change> unreported = new ArrayList<>();
     private boolean failing;
+    private Runnable beforeNextCommit = () -> {};
 
-    private record Change(Kind kind, String key, @Nullable String json) {}
+    /** Runs {@code race} at the start of the next commit, after the caller has made all of its checks. */
+    synchronized void beforeNextCommit(Runnable race) {
+        beforeNextCommit = race;
+    }
 
     synchronized void setFailing(boolean enabled) {
         failing = enabled;
@@ -42,7 +47,7 @@ final class FakeConsoleStore implements ConsoleStore {
         }
         changes.forEach(change -> recipients
                 .getOrDefault(change.kind(), List.of())
-                .forEach(listener -> listener.changed(change.key(), change.json())));
+                .forEach(listener -> listener.changed(change.key(), change.replacement())));
     }
 
     @Override
@@ -52,17 +57,29 @@ final class FakeConsoleStore implements ConsoleStore {
     }
 
     @Override
-    public synchronized void put(Kind kind, String key, String json) throws IOException {
-        throwIfFailing();
-        records.computeIfAbsent(kind, unused -> new TreeMap<>()).put(key, json);
-        unreported.add(new Change(kind, key, json));
+    public synchronized @Nullable String get(Kind kind, String key) {
+        return records.getOrDefault(kind, Map.of()).get(key);
     }
 
     @Override
-    public synchronized void remove(Kind kind, String key) throws IOException {
+    public synchronized boolean commit(List<Change> changes) throws IOException {
+        Runnable race = beforeNextCommit;
+        beforeNextCommit = () -> {};
+        race.run();
         throwIfFailing();
-        records.getOrDefault(kind, new TreeMap<>()).remove(key);
-        unreported.add(new Change(kind, key, null));
+        if (!changes.stream().allMatch(change -> Objects.equals(change.expected(), get(change.kind(), change.key())))) {
+            return false;
+        }
+        changes.stream()
+                .filter(Change::isWrite)
+                .forEach(change -> put(change.kind(), change.key(), change.replacement()));
+        return true;
+    }
+
+    /** Writes a record unconditionally, or removes the record if {@code json} is null. */
+    synchronized void put(Kind kind, String key, @Nullable String json) {
+        unreported.add(new Change(kind, key, get(kind, key), json));
+        records.computeIfAbsent(kind, unused -> new TreeMap<>()).compute(key, (unused, old) -> json);
     }
 
     private void throwIfFailing() throws IOException {

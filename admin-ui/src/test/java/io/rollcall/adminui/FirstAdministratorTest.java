@@ -3,13 +3,16 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.adminui.accounts.Accounts;
+import io.rollcall.adminui.accounts.Secrets;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -130,12 +133,52 @@ class FirstAdministratorTest extends ConsoleTest {
         }
     }
 
+    @Test
+    void oneTimePassword_expiresAfterADay_andARestartReplacesIt() throws Exception {
+        String expired = fixture.password();
+        fixture.advanceTime(Duration.ofHours(23));
+        restart();
+        assertThat(fixture.newBrowser().signIn(expired).statusCode()).isEqualTo(303);
+        fixture.advanceTime(Duration.ofHours(1));
+        HttpResponse<String> refused = fixture.newBrowser().signIn(expired);
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(refused.body()).contains("has expired", "restart the gateway");
+
+        restart();
+        assertThat(fixture.password()).isNotEqualTo(expired);
+        assertThat(fixture.signedIn().get("/password").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void oneTimePasswordOfAnEarlierVersion_expiresADayAfterTheUpgrade() throws Exception {
+        store.put(Kind.ACCOUNT, "anna", """
+                {"name":"anna","access":{"everywhere":"VIEWER","namespaces":{}},"password":"$sha256$%s","version":"1"}""".formatted(Secrets.fingerprint("issued earlier")));
+        restart();
+        assertThat(fixture.newBrowser().signInAs("anna", "issued earlier").statusCode())
+                .isEqualTo(303);
+        fixture.advanceTime(Duration.ofHours(24));
+        restart();
+        assertThat(fixture.newBrowser().signInAs("anna", "issued earlier").body())
+                .contains("has expired");
+    }
+
+    @Test
+    void gatewaysThatStartTogether_createOnlyOneAdministrator() throws Exception {
+        String first = store.get(Kind.ACCOUNT, "admin");
+        FakeConsoleStore shared = new FakeConsoleStore();
+        shared.beforeNextCommit(() -> shared.put(Kind.ACCOUNT, "admin", first));
+        Accounts second = Accounts.open(shared, directory.resolve("second"), new SecureRandom(), new TestClock());
+        assertThat(shared.get(Kind.ACCOUNT, "admin")).isEqualTo(first);
+        assertThat(second.passwordFile()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"short", "ABCDEFGHJKLMNPQRSTUVWXY0", "ABCDEFGHJKLMNPQRSTUVWXYZa"})
     void malformedPasswordFile_isRefusedAtStartup(String content) throws IOException {
         Files.writeString(passwordFile(), content + "\n");
 
-        assertThatThrownBy(() -> Accounts.open(new FakeConsoleStore(), fixture.data, new SecureRandom()))
+        assertThatThrownBy(
+                        () -> Accounts.open(new FakeConsoleStore(), fixture.data, new SecureRandom(), new TestClock()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("console-admin-password is damaged");
     }

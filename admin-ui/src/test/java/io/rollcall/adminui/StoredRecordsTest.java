@@ -27,30 +27,50 @@ class StoredRecordsTest {
 
     @Test
     void changeAtOneGateway_becomesVisibleAtTheOther() throws Exception {
-        local.put("a", new Word("first"));
+        local.replace("a", null, new Word("first"), List.of());
         assertThat(remote.get("a")).isEmpty();
         store.notifyListeners();
         assertThat(remote.get("a")).hasValue(new Word("first"));
 
-        local.remove("a");
+        local.replace("a", new Word("first"), null, List.of());
         store.notifyListeners();
         assertThat(remote.get("a")).isEmpty();
         assertThat(notifications).containsExactly("first", "first");
     }
 
-    /** Verifies that a change notification from the store overwrites a record that a gateway already has in memory. */
     @Test
-    void lastWrite_winsAtBothGateways() throws Exception {
-        remote.put("a", new Word("theirs"));
-        local.put("a", new Word("ours"));
+    void writeBasedOnAStaleCache_isRefused_andRefreshesTheCache() throws Exception {
+        remote.replace("a", null, new Word("theirs"), List.of());
+        assertThatThrownBy(() -> local.replace("a", null, new Word("ours"), List.of()))
+                .isInstanceOf(WriteConflictException.class);
+        assertThat(local.get("a")).hasValue(new Word("theirs"));
+
+        local.replace("a", new Word("theirs"), new Word("ours"), List.of());
         store.notifyListeners();
         assertThat(local.get("a")).hasValue(new Word("ours"));
         assertThat(remote.get("a")).hasValue(new Word("ours"));
     }
 
     @Test
+    void notificationOfAnEarlierWrite_doesNotUndoALaterWrite() throws Exception {
+        remote.replace("a", null, new Word("old"), List.of());
+        remote.replace("a", new Word("old"), new Word("new"), List.of());
+        notifications.clear();
+        store.notifyListeners();
+        assertThat(notifications).containsOnly("new");
+    }
+
+    @Test
+    void recordOfAnEarlierVersion_canBeReplaced_whateverItsFormatting() throws Exception {
+        store.put(Kind.ACCOUNT, "a", "{ \"text\": \"old\", \"unknown\": 1 }");
+        store.notifyListeners();
+        local.replace("a", new Word("old"), new Word("new"), List.of());
+        assertThat(store.get(Kind.ACCOUNT, "a")).isEqualTo("{\"text\":\"new\"}");
+    }
+
+    @Test
     void unreadableChange_leavesTheRecordUnchanged() throws Exception {
-        local.put("a", new Word("good"));
+        local.replace("a", null, new Word("good"), List.of());
         store.put(Kind.ACCOUNT, "a", "{\"text\": ");
         store.notifyListeners();
         assertThat(local.get("a")).hasValue(new Word("good"));
@@ -62,7 +82,8 @@ class StoredRecordsTest {
     @Test
     void failedWrite_isNotVisible_andNotifiesNoListener() {
         store.setFailing(true);
-        assertThatThrownBy(() -> remote.put("a", new Word("lost"))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> remote.replace("a", null, new Word("lost"), List.of()))
+                .isInstanceOf(IOException.class);
         assertThat(remote.get("a")).isEmpty();
         assertThat(notifications).isEmpty();
     }

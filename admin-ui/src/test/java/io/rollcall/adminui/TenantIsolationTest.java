@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -65,7 +66,7 @@ class TenantIsolationTest extends ConsoleTest {
         SampleEvents.fill(fixture.backend.reports(), OTHER);
         Actor marked = new Actor(MARKER, "");
         fixture.backend.admission().block(marked, new MemberCertificate(OTHER + "/node/777", "777"), MARKER);
-        fixture.backend.admission().changeQuota(marked, OTHER, "quota-nodes", "777", MARKER);
+        fixture.backend.admission().changeQuota(marked, OTHER, "quota-nodes", "777", MARKER, Optional.empty());
         // Tenant alpha may see the event below, which belongs to alpha's namespace. However, alpha must not see the IP
         // address of the console user who caused the event, so the test puts the marker string in that address.
         fixture.backend

@@ -1,6 +1,9 @@
 package io.rollcall.adminui.accounts;
 
 import io.rollcall.adminui.viewer.Access;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A console user who signs in with a password. This record is stored as JSON, so renaming a component changes the
@@ -9,8 +12,30 @@ import io.rollcall.adminui.viewer.Access;
  * @param password the password hash, which is either Argon2id or the hash of a {@link OneTimePassword}
  * @param version a random value that is regenerated whenever the account is modified or recreated. A session is valid
  *     only while the account has the version that it had at sign-in.
+ * @param lastEdit the version that the account had after an administrator last created, changed or reset it. Null in
+ *     records of earlier Rollcall versions.
+ * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password, and in
+ *     records of earlier Rollcall versions until a gateway starts.
  */
-public record Account(String name, Access access, String password, String version) {
+public record Account(
+        String name,
+        Access access,
+        String password,
+        String version,
+        @Nullable String lastEdit,
+        @Nullable Instant passwordExpiresAt) {
+
+    /**
+     * Returns the version on which administrators' changes are conditional. Unlike {@link #version}, it stays the same
+     * when the user chooses a password, so a user cannot fend off a reset by changing the password repeatedly.
+     */
+    public String editVersion() {
+        return Objects.requireNonNullElse(lastEdit, version);
+    }
+
+    public boolean isPasswordExpired(Instant now) {
+        return passwordExpiresAt != null && !now.isBefore(passwordExpiresAt);
+    }
 
     /** Returns whether the password must be changed at the next sign-in. */
     public boolean hasOneTimePassword() {

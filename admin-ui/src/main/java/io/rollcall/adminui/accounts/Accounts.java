@@ -1,21 +1,29 @@
 package io.rollcall.adminui.accounts;
 
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.StoredRecords;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.viewer.Access;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the console's accounts and verifies their passwords. The last account that can manage accounts cannot be
  * removed or demoted. Thread-safe.
  *
- * <p>Any change to an account invalidates its sessions (see {@link Account#version}).
+ * <p>Any change to an account invalidates its sessions (see {@link Account#version}). A method that changes
+ * an account throws {@link WriteConflictException} if the given account is out of date, or if one of the given
+ * conditions fails.
  */
 public final class Accounts {
 
@@ -27,14 +35,20 @@ public final class Accounts {
     /** The pattern for valid user names. It allows an email address to be used as a name. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@+-]{0,63}");
 
+    /** The number of times that an administrator's change is attempted while the user keeps changing the password. */
+    private static final int MAX_EDIT_ATTEMPTS = 5;
+
     private final StoredRecords<Account> accounts;
     private final SecureRandom random;
+    private final Clock clock;
     private final PasswordHasher hasher;
     private final FirstAdministrator firstAdministrator;
 
-    private Accounts(StoredRecords<Account> accounts, SecureRandom random, FirstAdministrator firstAdministrator) {
+    private Accounts(
+            StoredRecords<Account> accounts, SecureRandom random, Clock clock, FirstAdministrator firstAdministrator) {
         this.accounts = accounts;
         this.random = random;
+        this.clock = clock;
         this.hasher = new PasswordHasher(random);
         this.firstAdministrator = firstAdministrator;
     }
@@ -45,12 +59,23 @@ public final class Accounts {
      * @param dataDir the directory for the file that holds the first administrator's one-time password
      * @throws IOException if the store or the files are inaccessible or corrupt
      */
-    public static Accounts open(ConsoleStore store, Path dataDir, SecureRandom random) throws IOException {
+    public static Accounts open(ConsoleStore store, Path dataDir, SecureRandom random, Clock clock) throws IOException {
         StoredRecords<Account> accounts = new StoredRecords<>(store, ConsoleStore.Kind.ACCOUNT, Account.class);
         FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir);
-        Accounts opened = new Accounts(accounts, random, firstAdministrator);
+        Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);
+        opened.all().forEach(opened::addMissingExpiry);
         firstAdministrator.prepare(opened, random);
         return opened;
+    }
+
+    /** Starts the lifetime of a one-time password that an earlier Rollcall version issued without an expiry time. */
+    private void addMissingExpiry(Account old) {
+        if (old.hasOneTimePassword() && old.passwordExpiresAt() == null) {
+            Account expiring = new Account(
+                    old.name(), old.access(), old.password(), old.version(), old.lastEdit(), expiry(old.password()));
+            // A conflict means that another gateway has just added the expiry time or replaced the password.
+            accounts.replaceBestEffort(old.name(), old, expiring, List.of());
+        }
     }
 
     static boolean isValidName(String name) {
@@ -69,7 +94,8 @@ public final class Accounts {
     }
 
     /**
-     * Returns the account if the password is correct. An unknown name takes as long to check as a wrong password.
+     * Returns the account if the password is correct, even if it {@linkplain #isPasswordExpired has expired}. An
+     * unknown name takes as long to check as a wrong password.
      *
      * @param isKnownClient whether a user has signed in from this client before; such clients have their own queue for
      *     password checks, so a flood of other sign-ins does not delay them
@@ -99,63 +125,118 @@ public final class Accounts {
         return firstAdministrator.passwordFile();
     }
 
-    /** Sets a user-chosen password and returns the updated account. */
-    public Account choosePassword(String name, String password) throws IOException {
-        String hash = hasher.hash(password);
-        synchronized (this) {
-            Account changed = put(name, requireAccount(name).access(), hash);
-            firstAdministrator.passwordChanged(name);
-            return changed;
-        }
+    /** Returns whether the account has a one-time password that is too old to sign in with. */
+    public boolean isPasswordExpired(Account account) {
+        return account.isPasswordExpired(clock.instant());
+    }
+
+    /** Returns a write condition that holds as long as the account has the given {@link Account#version}. */
+    public Change hasVersion(String name, String version) {
+        return accounts.condition(name, account -> account.version().equals(version));
     }
 
     /**
-     * Creates an account, or replaces an existing one. The account gets the given roles and a new one-time password.
+     * Sets a user-chosen password and returns the updated account.
      *
-     * @return the one-time password
+     * @param version the version of the account with which the user signed in
      */
-    synchronized String issuePassword(String name, Access access) throws IOException {
-        requireRemainingManager(name, access);
-        String password = OneTimePassword.generate(random);
-        put(name, access, OneTimePassword.hash(password));
+    public Account choosePassword(String name, String version, String password) throws IOException {
+        Account old =
+                find(name).filter(found -> found.version().equals(version)).orElseThrow(WriteConflictException::new);
+        Account changed = new Account(
+                name, old.access(), hasher.hash(password), Secrets.generate(random), old.editVersion(), null);
+        accounts.replace(name, old, changed, List.of());
         firstAdministrator.passwordChanged(name);
+        return changed;
+    }
+
+    /** Creates an account and returns its one-time password. */
+    String add(String name, Access access, List<Change> conditions) throws IOException {
+        String password = OneTimePassword.generate(random);
+        create(name, access, OneTimePassword.hash(password), conditions);
         return password;
     }
 
-    synchronized void setAccess(String name, Access access) throws IOException {
-        requireRemainingManager(name, access);
-        put(name, access, requireAccount(name).password());
+    void create(String name, Access access, String hash, List<Change> conditions) throws IOException {
+        accounts.replace(name, null, edited(name, access, hash, expiry(hash)), conditions);
     }
 
-    synchronized void remove(String name) throws IOException {
-        if (isLastManager(name)) {
-            throw new IllegalStateException("cannot remove the last account that can manage accounts: " + name);
+    /** Gives an account a new one-time password, and returns that password. */
+    String resetPassword(Account account, List<Change> conditions) throws IOException {
+        String password = OneTimePassword.generate(random);
+        reset(account, account.access(), OneTimePassword.hash(password), conditions);
+        firstAdministrator.passwordChanged(account.name());
+        return password;
+    }
+
+    void reset(Account account, Access access, String hash, List<Change> conditions) throws IOException {
+        edit(account, old -> edited(old.name(), access, hash, expiry(hash)), conditions);
+    }
+
+    void setAccess(Account account, Access access, List<Change> conditions) throws IOException {
+        edit(account, old -> edited(old.name(), access, old.password(), old.passwordExpiresAt()), conditions);
+    }
+
+    void remove(Account account, List<Change> conditions) throws IOException {
+        edit(account, old -> null, conditions);
+        firstAdministrator.passwordChanged(account.name());
+    }
+
+    /** Returns whether the account is the only one that can manage accounts. */
+    boolean isLastManager(Account account) {
+        return isManager(account) && otherManager(account).isEmpty();
+    }
+
+    /** Computes an account's replacement, or null to remove the account. */
+    private interface Edit {
+        @Nullable
+        Account apply(Account old);
+    }
+
+    /**
+     * Applies an administrator's change, unless another administrator has changed the account since {@code seen} was
+     * read. If only the user's password has changed, the change is applied to the latest record.
+     */
+    private void edit(Account seen, Edit edit, List<Change> conditions) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            Account old = find(seen.name())
+                    .filter(found -> found.editVersion().equals(seen.editVersion()))
+                    .orElseThrow(WriteConflictException::new);
+            Account changed = edit.apply(old);
+            List<Change> required = new ArrayList<>(conditions);
+            if (isManager(old) && !isManager(changed)) {
+                // Without this condition, two gateways could each remove one of the last two managers.
+                Account remaining = otherManager(old).orElseThrow(WriteConflictException::new);
+                required.add(accounts.condition(remaining.name(), Accounts::isManager));
+            }
+            try {
+                accounts.replace(old.name(), old, changed, required);
+                return;
+            } catch (WriteConflictException e) {
+                if (attempt == MAX_EDIT_ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
-        accounts.remove(name);
-        firstAdministrator.passwordChanged(name);
     }
 
-    /** Returns whether the named account is the only one that can manage accounts. Also true if no account can. */
-    boolean isLastManager(String name) {
+    /** Returns an account with a new version, which invalidates the account's sessions and open edit forms. */
+    private Account edited(String name, Access access, String hash, @Nullable Instant passwordExpiresAt) {
+        String version = Secrets.generate(random);
+        return new Account(name, access, hash, version, version, passwordExpiresAt);
+    }
+
+    private @Nullable Instant expiry(String hash) {
+        return OneTimePassword.isHash(hash) ? clock.instant().plus(OneTimePassword.LIFETIME) : null;
+    }
+
+    private Optional<Account> otherManager(Account account) {
         return all().stream()
-                .filter(account -> account.access().canManageAccounts())
-                .allMatch(account -> account.name().equals(name));
+                .filter(other -> isManager(other) && !other.name().equals(account.name()))
+                .findFirst();
     }
 
-    /** Creates or replaces an account. The account gets a new version, which invalidates its existing sessions. */
-    synchronized Account put(String name, Access access, String hash) throws IOException {
-        Account account = new Account(name, access, hash, Secrets.generate(random));
-        accounts.put(name, account);
-        return account;
-    }
-
-    private void requireRemainingManager(String name, Access access) {
-        if (!access.canManageAccounts() && isLastManager(name)) {
-            throw new IllegalStateException("cannot demote the last account that can manage accounts: " + name);
-        }
-    }
-
-    private Account requireAccount(String name) {
-        return find(name).orElseThrow(() -> new IllegalStateException("the account " + name + " was removed"));
+    private static boolean isManager(@Nullable Account account) {
+        return account != null && account.access().canManageAccounts();
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.adminui.accounts;
 
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public record AccountsModel(
         String user,
         String csrf,
         List<Account> accounts,
+        Instant now,
         @Nullable IssuedSecret issued,
         String name,
         AccessFields access,

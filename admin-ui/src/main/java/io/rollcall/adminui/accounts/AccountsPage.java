@@ -6,12 +6,17 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
+import io.rollcall.adminui.page.AuditedActions.Action;
+import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
+import java.time.Clock;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +35,13 @@ public final class AccountsPage {
     private final Accounts accounts;
     private final Pages pages;
     private final AuditedActions actions;
+    private final Clock clock;
 
-    public AccountsPage(Accounts accounts, Pages pages, AuditedActions actions) {
+    public AccountsPage(Accounts accounts, Pages pages, AuditedActions actions, Clock clock) {
         this.accounts = accounts;
         this.pages = pages;
         this.actions = actions;
+        this.clock = clock;
     }
 
     public void register(RoutesConfig routes) {
@@ -60,7 +67,8 @@ public final class AccountsPage {
         AccessFields fields = AccessFields.from(ctx);
         try {
             requireAvailableName(name);
-            issuePassword(ctx, "add-account", name, fields.toAccess());
+            Access access = fields.toAccess();
+            issuePassword(ctx, "add-account", name, access, () -> accounts.add(name, access, conditions(ctx)));
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
             showList(ctx, null, name, fields, String.valueOf(e.getMessage()));
@@ -78,15 +86,15 @@ public final class AccountsPage {
         }
     }
 
-    private void issuePassword(Context ctx, String action, String name, Access access) {
+    private void issuePassword(
+            Context ctx, String action, String name, Access access, Action<String, RuntimeException> issue) {
         String details = name + ": " + access.describe();
-        String password =
-                actions.execute(ctx, new UserAction(action, details), () -> accounts.issuePassword(name, access));
+        String password = actions.execute(ctx, new UserAction(action, details), issue);
         showList(ctx, new IssuedSecret(name, password), "", AccessFields.DEFAULTS, "");
     }
 
     private void changeAccess(Context ctx) {
-        Account account = requestedAccount(ctx);
+        Account account = editedAccount(ctx);
         AccessFields fields = AccessFields.from(ctx);
         try {
             Access access = fields.toAccess();
@@ -96,7 +104,7 @@ public final class AccountsPage {
             String details = account.name() + ": " + access.describe() + " (was "
                     + account.access().describe() + ")";
             actions.execute(ctx, new UserAction("change-account", details), () -> {
-                accounts.setAccess(account.name(), access);
+                accounts.setAccess(account, access, conditions(ctx));
                 return access;
             });
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
@@ -107,25 +115,40 @@ public final class AccountsPage {
     }
 
     private void resetPassword(Context ctx) {
-        Account account = requestedAccount(ctx);
-        issuePassword(ctx, "reset-password", account.name(), account.access());
+        Account account = editedAccount(ctx);
+        issuePassword(
+                ctx,
+                "reset-password",
+                account.name(),
+                account.access(),
+                () -> accounts.resetPassword(account, conditions(ctx)));
     }
 
     private void remove(Context ctx) {
-        Account account = requestedAccount(ctx);
+        Account account = editedAccount(ctx);
         requireAnotherManager(account);
         actions.execute(ctx, new UserAction("remove-account", account.name()), () -> {
-            accounts.remove(account.name());
+            accounts.remove(account, conditions(ctx));
             return account;
         });
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 
     private void requireAnotherManager(Account account) {
-        if (accounts.isLastManager(account.name())) {
+        if (accounts.isLastManager(account)) {
             throw new ConflictResponse("The last account that can manage accounts is " + account.name()
                     + ". Make another account an administrator of all namespaces first.");
         }
+    }
+
+    private static List<Change> conditions(Context ctx) {
+        return PageUser.actor(ctx).conditions();
+    }
+
+    private Account editedAccount(Context ctx) {
+        Account account = requestedAccount(ctx);
+        FormVersion.requireCurrent(ctx, account.editVersion());
+        return account;
     }
 
     private Account requestedAccount(Context ctx) {
@@ -142,11 +165,12 @@ public final class AccountsPage {
                 "Accounts",
                 new ApiEquivalent("/api/v1/accounts"),
                 "accounts.jte",
-                new AccountsModel(user.user(), user.csrf(), accounts.all(), issued, name, access, refusal));
+                new AccountsModel(
+                        user.user(), user.csrf(), accounts.all(), clock.instant(), issued, name, access, refusal));
     }
 
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
-        boolean isLastManager = accounts.isLastManager(account.name());
+        boolean isLastManager = accounts.isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
         pages.renderStatic(
                 ctx,

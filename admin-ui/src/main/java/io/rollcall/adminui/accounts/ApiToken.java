@@ -7,11 +7,16 @@ import java.time.Instant;
  * An API token, which gives a program access to {@code /api/v1}. The token's secret is not stored. This record is
  * stored as JSON, so renaming a component changes the stored format.
  *
- * @param name the unique name that identifies the token in the audit log
+ * @param name the name that identifies the token in the audit log, which is unique among unexpired tokens
  * @param createdBy the user who created the token
  * @param end the time at which the token expires
  */
 public record ApiToken(String name, Access access, String createdBy, Instant createdAt, Instant end) {
+
+    /** Returns a value that distinguishes this token from earlier and later tokens with the same name. */
+    public String version() {
+        return createdAt.toString();
+    }
 
     public boolean isExpired(Instant now) {
         return !now.isBefore(end);

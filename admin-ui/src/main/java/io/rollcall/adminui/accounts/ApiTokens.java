@@ -1,21 +1,27 @@
 package io.rollcall.adminui.accounts;
 
+import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.ConsoleStore.Change;
+import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.adminui.StoredRecords;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.viewer.Access;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Stores API tokens, keyed by the SHA-256 hashes of their secrets. Expired tokens remain listed for at least 30 days.
- * Thread-safe.
+ * Stores API tokens, keyed by the SHA-256 hashes of their secrets. Expired tokens remain listed for at least 30 days,
+ * unless a new token takes their name. Thread-safe.
  *
  * <pre>
  *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, roles, expiry time)
@@ -28,13 +34,15 @@ public final class ApiTokens {
 
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(30);
 
+    private final ConsoleStore store;
     private final StoredRecords<ApiToken> tokens;
     private final SecureRandom random;
     private final Clock clock;
 
     /** @throws IOException if the store is unreadable or corrupt */
     public ApiTokens(ConsoleStore store, SecureRandom random, Clock clock) throws IOException {
-        this.tokens = new StoredRecords<>(store, ConsoleStore.Kind.API_TOKEN, ApiToken.class);
+        this.store = store;
+        this.tokens = new StoredRecords<>(store, Kind.API_TOKEN, ApiToken.class);
         this.random = random;
         this.clock = clock;
     }
@@ -51,33 +59,54 @@ public final class ApiTokens {
                 .toList();
     }
 
-    boolean exists(String name) {
-        return tokens.all().stream().anyMatch(token -> token.name().equals(name));
+    /** Returns the tokens with this name. Only earlier Rollcall versions could create more than one. */
+    List<ApiToken> named(String name) {
+        return tokens.all().stream().filter(token -> token.name().equals(name)).toList();
+    }
+
+    /** Returns whether a token with this name exists and has not expired. */
+    boolean isTaken(String name) {
+        return named(name).stream().anyMatch(token -> !token.isExpired(clock.instant()));
     }
 
     /**
-     * Creates a token.
+     * Creates a token, and removes any expired token with the same name.
      *
      * @return the token's secret, which cannot be retrieved later
+     * @throws WriteConflictException if the name is taken, or the creator's account has changed
      */
-    synchronized String create(String name, Access access, Duration lifetime, String createdBy) throws IOException {
-        if (exists(name)) {
-            throw new IllegalStateException("an API token named " + name + " already exists");
-        }
+    String create(String name, Access access, Duration lifetime, Actor creator) throws IOException {
         Instant now = clock.instant();
-        removeWhere(old -> old.isExpired(now.minus(EXPIRED_RETENTION)));
-        String token = PREFIX + Secrets.generate(random);
-        tokens.put(Secrets.fingerprint(token), new ApiToken(name, access, createdBy, now, now.plus(lifetime)));
-        return token;
+        removeWhere(old -> old.isExpired(old.name().equals(name) ? now : now.minus(EXPIRED_RETENTION)), creator);
+        if (isTaken(name)) {
+            throw new WriteConflictException();
+        }
+        String secret = PREFIX + Secrets.generate(random);
+        String key = Secrets.fingerprint(secret);
+        // Tokens are not keyed by name, so a separate record prevents two gateways from both using a name. The name is
+        // free if the token that last had it no longer exists.
+        List<Change> others = new ArrayList<>(creator.conditions());
+        String previousKey = store.get(Kind.API_TOKEN_NAME, name);
+        others.add(new Change(Kind.API_TOKEN_NAME, name, previousKey, key));
+        if (previousKey != null) {
+            others.add(Change.check(Kind.API_TOKEN, previousKey, null));
+        }
+        tokens.replace(key, null, new ApiToken(name, access, creator.user(), now, now.plus(lifetime)), others);
+        return secret;
     }
 
-    synchronized void remove(String name) throws IOException {
-        removeWhere(token -> token.name().equals(name));
+    void remove(ApiToken token, Actor actor) throws IOException {
+        removeWhere(token::equals, actor);
     }
 
-    private void removeWhere(Predicate<ApiToken> filter) throws IOException {
-        for (String key : tokens.keys(filter)) {
-            tokens.remove(key);
+    private void removeWhere(Predicate<ApiToken> filter, Actor actor) throws IOException {
+        for (Map.Entry<String, ApiToken> token : tokens.matching(filter).entrySet()) {
+            String name = token.getValue().name();
+            List<Change> others = new ArrayList<>(actor.conditions());
+            if (token.getKey().equals(store.get(Kind.API_TOKEN_NAME, name))) {
+                others.add(new Change(Kind.API_TOKEN_NAME, name, token.getKey(), null));
+            }
+            tokens.replace(token.getKey(), token.getValue(), null, others);
         }
     }
 }

@@ -2,12 +2,14 @@ package io.rollcall.adminui.accounts;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * console-admin-password   Holds the one-time password until the user replaces that password.
- *                          If the file is empty at startup, the gateway writes a new one-time password to the file.
+ *                          If the file is empty at startup, or its password has expired, the gateway writes a new
+ *                          one-time password to the file.
  * console-admin.json       The account file of earlier versions. It is deleted after migration to the store.
  * </pre>
  */
@@ -46,19 +49,35 @@ final class FirstAdministrator {
      */
     void prepare(Accounts accounts, SecureRandom random) throws IOException {
         Files.createDirectories(dataDir);
-        boolean hasNoAccounts = accounts.all().isEmpty();
         String password =
                 Files.exists(passwordFile) ? Files.readString(passwordFile).strip() : "";
-        if (hasNoAccounts && Files.exists(legacyAccountFile)) {
-            accounts.put(USER, FULL_ACCESS, readLegacyHash());
-        } else if (hasNoAccounts && !password.isEmpty()) {
-            accounts.put(USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)));
-        } else if (hasNoAccounts || (Files.exists(passwordFile) && password.isEmpty())) {
-            issuePassword(accounts, random);
+        Optional<Account> admin = accounts.find(USER);
+        if (accounts.all().isEmpty()) {
+            create(accounts, password, random);
+        } else if (Files.exists(passwordFile) && password.isEmpty()) {
+            issuePassword(accounts, admin, FULL_ACCESS, random);
+        } else if (admin.isPresent() && accounts.isPasswordExpired(admin.get()) && isPasswordFileCurrent(accounts)) {
+            issuePassword(accounts, admin, admin.get().access(), random);
         }
         Files.deleteIfExists(legacyAccountFile);
         if (!isPasswordFileCurrent(accounts)) {
             Files.deleteIfExists(passwordFile);
+        }
+    }
+
+    private void create(Accounts accounts, String password, SecureRandom random) throws IOException {
+        try {
+            if (Files.exists(legacyAccountFile)) {
+                accounts.create(USER, FULL_ACCESS, readLegacyHash(), List.of());
+            } else if (!password.isEmpty()) {
+                accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)), List.of());
+            } else {
+                issuePassword(accounts, Optional.empty(), FULL_ACCESS, random);
+            }
+        } catch (WriteConflictException e) {
+            log.info(
+                    "Another gateway has just created console user {}; the password is in that gateway's data directory",
+                    USER);
         }
     }
 
@@ -67,10 +86,15 @@ final class FirstAdministrator {
      * gateway crashes before the password is written, the restarted gateway finds the empty file and generates another
      * password.
      */
-    private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
+    private void issuePassword(Accounts accounts, Optional<Account> existing, Access access, SecureRandom random)
+            throws IOException {
         String password = OneTimePassword.generate(random);
         PrivateFiles.write(passwordFile, "");
-        accounts.put(USER, FULL_ACCESS, OneTimePassword.hash(password));
+        if (existing.isPresent()) {
+            accounts.reset(existing.get(), access, OneTimePassword.hash(password), List.of());
+        } else {
+            accounts.create(USER, access, OneTimePassword.hash(password), List.of());
+        }
         PrivateFiles.write(passwordFile, password + "\n");
         log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
     }

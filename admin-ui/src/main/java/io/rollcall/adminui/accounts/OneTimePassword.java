@@ -3,12 +3,16 @@ package io.rollcall.adminui.accounts;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Duration;
 
 /**
  * Generates and checks the one-time passwords used for a first sign-in. Each has 24 characters (139 random bits) and
  * cannot be guessed, so it is hashed with SHA-256 instead of a slow password hash.
  */
 final class OneTimePassword {
+
+    /** The time after which an unused one-time password stops working. */
+    static final Duration LIFETIME = Duration.ofHours(24);
 
     /** The characters of a generated password. Letters and digits that are easily confused are omitted. */
     private static final String ALPHABET = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnpqrstuvwxyz23456789";

@@ -3,9 +3,11 @@ package io.rollcall.adminui.accounts;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
+import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Access;
@@ -57,12 +59,11 @@ public final class TokensPage {
             requireAvailableName(name);
             Duration lifetime = parseLifetime(days);
             Access access = fields.toAccess();
-            String user = Viewer.of(ctx).name();
             String details = name + ": " + access.describe() + " for " + lifetime.toDays() + " days";
             String token = actions.execute(
                     ctx,
                     new UserAction("create-api-token", details),
-                    () -> tokens.create(name, access, lifetime, user));
+                    () -> tokens.create(name, access, lifetime, PageUser.actor(ctx)));
             show(ctx, new IssuedSecret(name, token), "", DEFAULT_DAYS, AccessFields.DEFAULTS, "");
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
@@ -75,7 +76,7 @@ public final class TokensPage {
             throw new IllegalArgumentException("A token name must have 1 to 64 characters (letters, digits and . _ -)"
                     + " and start with a letter or digit.");
         }
-        if (tokens.exists(name)) {
+        if (tokens.isTaken(name)) {
             throw new IllegalArgumentException("A token named " + name + " already exists.");
         }
     }
@@ -90,8 +91,12 @@ public final class TokensPage {
 
     private void remove(Context ctx) {
         String name = ctx.pathParam("token");
+        ApiToken token = tokens.named(name).stream()
+                .filter(candidate -> !FormVersion.isStale(ctx, candidate.version()))
+                .findFirst()
+                .orElseThrow(() -> new NotFoundResponse("This API token has already been removed."));
         actions.execute(ctx, new UserAction("remove-api-token", name), () -> {
-            tokens.remove(name);
+            tokens.remove(token, PageUser.actor(ctx));
             return name;
         });
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);

@@ -6,7 +6,9 @@ import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.page.AuditedActions;
+import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Viewer;
@@ -54,8 +56,13 @@ public final class ActionPage {
             refuse(ctx, form, "Remove the control characters and invisible characters from the reason.");
             return;
         }
+        if (FormVersion.isStale(ctx, form.version())) {
+            ctx.status(HttpStatus.CONFLICT);
+            show(ctx, form.withRefusal(reason, WriteConflictException.MESSAGE));
+            return;
+        }
         Viewer viewer = Viewer.of(ctx);
-        Actor actor = new Actor(viewer.name(), ctx.req().getRemoteAddr());
+        Actor actor = PageUser.actor(ctx);
         UserAction recorded = new UserAction(
                 action.name(), visibleNamespace(viewer, action.namespace()), action.details() + ": " + reason);
         try {

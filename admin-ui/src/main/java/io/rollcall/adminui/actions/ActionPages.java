@@ -36,13 +36,13 @@ public final class ActionPages {
                     new UserAction("remove-node", namespace, "node " + node + " of " + namespace),
                     (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
         });
-        routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(ctx)));
+        routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(namespace(ctx))));
         routes.post("/namespaces/{name}/reset", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
             boolean force = "yes".equals(ctx.formParam("confirmed"));
             page.execute(
                     ctx,
-                    resetForm(ctx),
+                    resetForm(namespace),
                     new UserAction(
                             "reset-bootstrap", namespace.name(), namespace.name() + ", epoch " + namespace.epoch()),
                     (gateway, actor, reason) -> gateway.actions()
@@ -76,8 +76,7 @@ public final class ActionPages {
                 "/namespaces/" + namespace);
     }
 
-    private static ActionForm resetForm(Context ctx) {
-        NamespaceSummary namespace = namespace(ctx);
+    private static ActionForm resetForm(NamespaceSummary namespace) {
         int live = namespace.active() + namespace.suspected();
         List<String> consequences = new ArrayList<>(List.of(
                 "The next node that registers bootstraps a new cluster in epoch " + (namespace.epoch() + 1) + ".",
@@ -92,6 +91,7 @@ public final class ActionPages {
                         consequences,
                         "Reset bootstrap",
                         "/namespaces/" + namespace.name())
+                .withVersion(Long.toString(namespace.epoch()))
                 .withConfirmation(
                         live > 0
                                 ? "Reset even though " + Formats.count(live, "node is", "nodes are") + " running"

@@ -40,7 +40,7 @@ public final class BlockPages {
                     ctx,
                     unblockForm(block),
                     action("unblock-certificate", block.certificate()),
-                    (gateway, actor, reason) -> gateway.admission().unblock(block.certificate()));
+                    (gateway, actor, reason) -> gateway.admission().unblock(actor, block));
         });
     }
 
@@ -103,12 +103,13 @@ public final class BlockPages {
 
     private static ActionForm unblockForm(CertificateBlock block) {
         return new ActionForm(
-                "Unblock " + block.certificate().description() + "?",
-                List.of(
-                        "The certificate will be accepted again. Its holder may take up to five minutes to reconnect.",
-                        block.by() + " blocked this certificate at " + Formats.timestamp(block.at()) + ": "
-                                + block.reason()),
-                "Unblock certificate",
-                "/security");
+                        "Unblock " + block.certificate().description() + "?",
+                        List.of(
+                                "The certificate will be accepted again. Its holder may take up to five minutes to reconnect.",
+                                block.by() + " blocked this certificate at " + Formats.timestamp(block.at()) + ": "
+                                        + block.reason()),
+                        "Unblock certificate",
+                        "/security")
+                .withVersion(block.at().toString());
     }
 }

@@ -3,6 +3,8 @@ package io.rollcall.adminui.actions;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
+import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.actions.ActionForm.Field;
@@ -35,7 +37,7 @@ public final class QuotaPages {
                     changeForm(ctx, quota, value),
                     action(ctx, "change-quota", quota, " from " + configSyntax(quota, quota.limit()) + " to " + value),
                     (gateway, actor, reason) -> gateway.admission()
-                            .changeQuota(actor, ctx.pathParam("name"), quota.setting(), value, reason));
+                            .changeQuota(actor, ctx.pathParam("name"), quota.setting(), value, reason, quota.change()));
         });
         routes.get(QUOTA_PATH + "/restore", ctx -> page.show(ctx, restoreForm(ctx, requestedQuota(ctx))));
         routes.post(QUOTA_PATH + "/restore", ctx -> {
@@ -44,8 +46,7 @@ public final class QuotaPages {
                     ctx,
                     restoreForm(ctx, quota),
                     action(ctx, "restore-quota", quota, " to " + configSyntax(quota, quota.configured())),
-                    (gateway, actor, reason) ->
-                            gateway.admission().restoreQuota(ctx.pathParam("name"), quota.setting()));
+                    (gateway, actor, reason) -> gateway.admission().restoreQuota(actor, override(quota)));
         });
     }
 
@@ -85,6 +86,7 @@ public final class QuotaPages {
                                 "Existing nodes, connections and calls are not affected. New ones over the limit are refused."),
                         "Change quota",
                         quotasPath(ctx))
+                .withVersion(version(quota))
                 .withFields(new Field(
                         VALUE,
                         "New value",
@@ -94,12 +96,23 @@ public final class QuotaPages {
 
     private static ActionForm restoreForm(Context ctx, QuotaReport quota) {
         return new ActionForm(
-                "Restore the configured value of " + describe(ctx, quota) + "?",
-                List.of("The limit changes from " + formatAmount(quota, quota.limit()) + " to "
-                        + formatAmount(quota, quota.configured())
-                        + " immediately. From then on, the limit follows the gateway's configuration."),
-                "Restore quota",
-                quotasPath(ctx));
+                        "Restore the configured value of " + describe(ctx, quota) + "?",
+                        List.of("The limit changes from " + formatAmount(quota, quota.limit()) + " to "
+                                + formatAmount(quota, quota.configured())
+                                + " immediately. From then on, the limit follows the gateway's configuration."),
+                        "Restore quota",
+                        quotasPath(ctx))
+                .withVersion(version(quota));
+    }
+
+    private static String version(QuotaReport quota) {
+        return quota.change().map(override -> override.at().toString()).orElse("configured");
+    }
+
+    private static QuotaChange override(QuotaReport quota) throws ActionRefusedException {
+        return quota.change()
+                .orElseThrow(() -> new ActionRefusedException(
+                        "Nothing was changed: the quota has no console override to remove."));
     }
 
     private static String quotasPath(Context ctx) {

@@ -1,10 +1,12 @@
 package io.rollcall.adminui.page;
 
+import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.viewer.Viewer;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ public final class AuditedActions {
      *
      * @throws ServiceUnavailableResponse if the audit log could not be written or the change could not be stored;
      *     nothing has changed in that case
+     * @throws ConflictResponse if another request changed the same records first
      * @throws E if the action is refused; the refusal is recorded as well
      */
     public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
@@ -56,6 +59,8 @@ public final class AuditedActions {
             isDone = true;
             log.info("User {} performed {}: {}", user, userAction.name(), userAction.details());
             return result;
+        } catch (WriteConflictException e) {
+            throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
             log.error("User {} could not perform {} because the change cannot be stored", user, userAction.name(), e);
             throw new ServiceUnavailableResponse(

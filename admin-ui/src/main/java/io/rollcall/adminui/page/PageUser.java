@@ -1,6 +1,9 @@
 package io.rollcall.adminui.page;
 
 import io.javalin.http.Context;
+import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.adminui.ConsoleStore.Change;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,8 +11,9 @@ import java.util.Optional;
  *
  * @param user the name shown at the top of the page
  * @param csrf the CSRF token that the page's forms submit
+ * @param conditions see {@link Actor#conditions}
  */
-public record PageUser(String user, String csrf) {
+public record PageUser(String user, String csrf, List<Change> conditions) {
 
     private static final String ATTRIBUTE = "rollcall.user";
 
@@ -21,6 +25,12 @@ public record PageUser(String user, String csrf) {
     /** Returns the user of this request, or empty if no user is signed in. */
     public static Optional<PageUser> of(Context ctx) {
         return Optional.ofNullable(ctx.attribute(ATTRIBUTE));
+    }
+
+    /** Returns the signed-in user who submitted a form. */
+    public static Actor actor(Context ctx) {
+        PageUser user = of(ctx).orElseThrow();
+        return new Actor(user.user(), ctx.req().getRemoteAddr(), user.conditions());
     }
 
     /** Omits the CSRF token, so that it is never logged. */

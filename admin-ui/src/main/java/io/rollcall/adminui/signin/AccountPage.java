@@ -65,8 +65,8 @@ public final class AccountPage {
                 ctx,
                 session.user(),
                 CHANGE_PASSWORD,
-                () -> accounts.choosePassword(session.user(), newPassword.text()));
-        SessionCookie.set(ctx, sessions.begin(changed));
+                () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
+        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 

@@ -109,7 +109,7 @@ public final class AuthFilter {
         session.attachTo(ctx);
         ClientConnection.of(ctx.req()).trust();
         if (!session.isPasswordDue()) {
-            new PageUser(session.user(), session.csrf()).attachTo(ctx);
+            new PageUser(session.user(), session.csrf(), sessions.conditions(session)).attachTo(ctx);
             Viewer.of(session.user(), session.access(), gateway, () -> sessions.isValid(session))
                     .attachTo(ctx);
         }

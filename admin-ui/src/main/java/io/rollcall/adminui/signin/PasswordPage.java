@@ -62,8 +62,8 @@ public final class PasswordPage {
                 ctx,
                 session.user(),
                 AccountPage.CHANGE_PASSWORD,
-                () -> accounts.choosePassword(session.user(), newPassword.text()));
-        SessionCookie.set(ctx, sessions.begin(changed));
+                () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
+        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie));
         ctx.redirect(next, HttpStatus.SEE_OTHER);
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.adminui.signin;
 
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.StoredRecords;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
@@ -74,9 +75,10 @@ public final class Sessions {
     /**
      * Creates a session for an account.
      *
-     * @return the value of the session cookie
+     * @return the value of the session cookie, or empty if the account has changed since it was read, for example
+     *     because its password was reset while the old password was being checked
      */
-    String begin(Account account) {
+    Optional<String> begin(Account account) {
         return begin(
                 account.name(),
                 (id, csrf) -> new Session(
@@ -89,16 +91,23 @@ public final class Sessions {
      * @return the value of the session cookie
      */
     String begin(String user, Access access) {
-        return begin(user, (id, csrf) -> new Session(id, user, csrf, access, oidcVersion, false));
+        return begin(user, (id, csrf) -> new Session(id, user, csrf, access, oidcVersion, false))
+                .orElseThrow();
     }
 
-    private String begin(String user, BiFunction<String, String, Session> session) {
+    private Optional<String> begin(String user, BiFunction<String, String, Session> factory) {
         evict(user);
         String cookie = Secrets.generate(random);
-        String id = Secrets.fingerprint(cookie);
+        Session session = factory.apply(Secrets.fingerprint(cookie), Secrets.generate(random));
         Instant now = clock.instant();
-        sessions.putBestEffort(id, new StoredSession(session.apply(id, Secrets.generate(random)), now, now));
-        return cookie;
+        return sessions.replaceBestEffort(session.id(), null, new StoredSession(session, now, now), conditions(session))
+                ? Optional.of(cookie)
+                : Optional.empty();
+    }
+
+    /** Returns the write conditions that hold as long as the user's account is the same as at sign-in. */
+    List<Change> conditions(Session session) {
+        return session.hasPassword() ? List.of(accounts.hasVersion(session.user(), session.version())) : List.of();
     }
 
     /** Returns the session for this cookie and resets its idle timer. */
@@ -110,15 +119,10 @@ public final class Sessions {
         return found.map(StoredSession::session);
     }
 
-    /**
-     * Updates the session's last-use time. Does nothing if a concurrent request has ended the session, because the
-     * update would store the session again and so revive it.
-     */
-    private synchronized void resetIdleTimer(StoredSession stored, Instant now) {
-        String id = stored.session().id();
-        if (sessions.get(id).isPresent()) {
-            sessions.putBestEffort(id, new StoredSession(stored.session(), stored.began(), now));
-        }
+    /** Updates the session's last-use time, unless a concurrent request has updated or ended the session. */
+    private void resetIdleTimer(StoredSession stored, Instant now) {
+        sessions.replaceBestEffort(
+                stored.session().id(), stored, new StoredSession(stored.session(), stored.began(), now), List.of());
     }
 
     /**
@@ -137,8 +141,16 @@ public final class Sessions {
         return sessions.get(session.id()).filter(this::isValid).isPresent();
     }
 
-    synchronized void end(Session session) {
-        sessions.removeBestEffort(session.id());
+    /** Ends a session, even if a concurrent request updates the session's last-use time. */
+    void end(Session session) {
+        Optional<StoredSession> stored;
+        do {
+            stored = sessions.get(session.id());
+        } while (stored.isPresent() && !remove(stored.get()));
+    }
+
+    private boolean remove(StoredSession stored) {
+        return sessions.replaceBestEffort(stored.session().id(), stored, null, List.of());
     }
 
     private Optional<StoredSession> find(@Nullable String cookie) {
@@ -148,11 +160,14 @@ public final class Sessions {
     }
 
     private boolean isValid(StoredSession stored) {
-        Instant now = clock.instant();
         Session session = stored.session();
-        return now.isBefore(stored.used().plus(IDLE_TIMEOUT))
-                && now.isBefore(stored.began().plus(MAX_LIFETIME))
-                && version(session.user()).equals(session.version());
+        return !isExpired(stored) && version(session.user()).equals(session.version());
+    }
+
+    private boolean isExpired(StoredSession stored) {
+        Instant now = clock.instant();
+        return !now.isBefore(stored.used().plus(IDLE_TIMEOUT))
+                || !now.isBefore(stored.began().plus(MAX_LIFETIME));
     }
 
     /**
@@ -167,11 +182,12 @@ public final class Sessions {
     }
 
     /**
-     * Frees capacity before a new session is created for {@code user}. Removes all invalid sessions, and evicts the
-     * least recently used session if the per-user or total limit has been reached.
+     * Frees capacity before a new session is created for {@code user}. Removes all expired sessions, and evicts the
+     * least recently used session if the per-user or total limit has been reached. A session with an unknown account
+     * version is kept, because this gateway may not have received the account's latest change yet.
      */
     private synchronized void evict(String user) {
-        sessions.keys(stored -> !isValid(stored)).forEach(sessions::removeBestEffort);
+        sessions.matching(this::isExpired).values().forEach(this::remove);
         evict(stored -> stored.session().user().equals(user), MAX_SESSIONS_PER_USER);
         evict(stored -> true, MAX_SESSIONS);
     }
@@ -179,10 +195,7 @@ public final class Sessions {
     private void evict(Predicate<StoredSession> filter, int max) {
         List<StoredSession> found = sessions.all().stream().filter(filter).toList();
         if (found.size() >= max) {
-            found.stream()
-                    .min(Comparator.comparing(StoredSession::used))
-                    .ifPresent(
-                            oldest -> sessions.removeBestEffort(oldest.session().id()));
+            found.stream().min(Comparator.comparing(StoredSession::used)).ifPresent(oldest -> end(oldest.session()));
         }
     }
 }

@@ -25,6 +25,9 @@ public final class SignInPage {
 
     private static final Logger log = LoggerFactory.getLogger(SignInPage.class);
     private static final int MAX_NAME_LENGTH = 64;
+    private static final String PASSWORD_EXPIRED =
+            "This one-time password has expired. Ask an administrator to reset it."
+                    + " If it came from the file console-admin-password, restart the gateway to write a new one to that file.";
 
     private final Accounts accounts;
     private final Sessions sessions;
@@ -93,7 +96,14 @@ public final class SignInPage {
                             isOidcEnabled));
             return;
         }
-        if (account.isEmpty()) {
+        if (account.filter(accounts::isPasswordExpired).isPresent()) {
+            audit.signInRefused(user, address, RefusalReason.PASSWORD_EXPIRED);
+            ctx.status(HttpStatus.UNAUTHORIZED);
+            show(ctx, new SignInForm(next, user, PASSWORD_EXPIRED, isOidcEnabled));
+            return;
+        }
+        Optional<String> cookie = account.flatMap(sessions::begin);
+        if (account.isEmpty() || cookie.isEmpty()) {
             log.warn("Refused a console sign-in from {}: wrong user name or password", address);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
             ctx.status(HttpStatus.UNAUTHORIZED);
@@ -102,7 +112,7 @@ public final class SignInPage {
         }
         limiter.succeeded(network);
         sessions.peek(SessionCookie.read(ctx)).ifPresent(sessions::end);
-        SessionCookie.set(ctx, sessions.begin(account.get()));
+        SessionCookie.set(ctx, cookie.get());
         ClientConnection.of(ctx.req()).trust();
         log.info("{} signed in to the console from {}", user, address);
         audit.signedIn(user, address);

@@ -6,6 +6,7 @@ import io.rollcall.adminui.ConsoleAdmission;
 import io.rollcall.adminui.ConsoleBackend;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Wraps {@link ConsoleAdmission} to enforce the user's roles. A tenant's administrator may block that tenant's
@@ -35,21 +36,22 @@ final class PermittedAdmission implements ConsoleAdmission {
     }
 
     @Override
-    public void unblock(MemberCertificate certificate) throws IOException, ActionRefusedException {
-        PermittedActions.require(access, Role.ADMINISTRATOR, certificate.namespace());
-        gateway.unblock(certificate);
+    public void unblock(Actor actor, CertificateBlock block) throws IOException, ActionRefusedException {
+        PermittedActions.require(access, Role.ADMINISTRATOR, block.certificate().namespace());
+        gateway.unblock(actor, block);
     }
 
     @Override
-    public void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
+    public void changeQuota(
+            Actor actor, String namespace, String quota, String value, String reason, Optional<QuotaChange> previous)
             throws IOException, ActionRefusedException {
         PermittedActions.require(access, Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
-        gateway.changeQuota(actor, namespace, quota, value, reason);
+        gateway.changeQuota(actor, namespace, quota, value, reason, previous);
     }
 
     @Override
-    public void restoreQuota(String namespace, String quota) throws IOException, ActionRefusedException {
+    public void restoreQuota(Actor actor, QuotaChange override) throws IOException, ActionRefusedException {
         PermittedActions.require(access, Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
-        gateway.restoreQuota(namespace, quota);
+        gateway.restoreQuota(actor, override);
     }
 }

@@ -115,6 +115,7 @@ final class Remedies {
     private static String of(ConsoleAudit.RefusalReason reason) {
         return switch (reason) {
             case WRONG_PASSWORD -> "ask the user whether they tried to sign in; if not, investigate the source address";
+            case PASSWORD_EXPIRED -> "reset the user's password if the user should have access";
             case TOO_MANY_ATTEMPTS, TOO_BUSY -> "wait for the time shown on the sign-in page";
             case OIDC_REFUSED -> "check the OIDC provider's log and the gateway's oidc-* settings";
             case NO_ROLE -> "assign a role to one of the user's groups (oidc-roles) if the user should have access";

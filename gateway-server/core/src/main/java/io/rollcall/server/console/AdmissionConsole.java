@@ -19,12 +19,12 @@ import java.util.Optional;
  * policy is rebuilt and every open connection is validated again. Quota overrides are saved in
  * {@link StoredQuotaOverrides} and take effect through {@link NamespaceQuotas}.
  *
- * <p>This class is thread-safe and applies one change at a time.
+ * <p>This class is thread-safe.
  */
 public final class AdmissionConsole implements ConsoleAdmission {
     /**
      * The maximum number of blocked certificates per namespace. To reject more certificates, administrators should use
-     * the namespace's revocation list.
+     * the namespace's revocation list. Gateways that add blocks concurrently can exceed the limit slightly.
      */
     static final int MAX_BLOCKS = 1_000;
 
@@ -62,19 +62,17 @@ public final class AdmissionConsole implements ConsoleAdmission {
             throw refused(namespace + " already has " + count + " blocked certificates, and the limit is " + MAX_BLOCKS
                     + "; unblock certificates that have expired, or revoke this certificate in the namespace's CRL");
         }
-        blocks.add(new CertificateBlock(certificate, actor.user(), clock.instant(), reason));
+        blocks.add(new CertificateBlock(certificate, actor.user(), clock.instant(), reason), actor.conditions());
     }
 
     @Override
-    public synchronized void unblock(MemberCertificate certificate) throws IOException, ActionRefusedException {
-        if (blocks.find(certificate).isEmpty()) {
-            throw refused("the certificate is not blocked");
-        }
-        blocks.remove(certificate);
+    public void unblock(Actor actor, CertificateBlock block) throws IOException {
+        blocks.remove(block, actor.conditions());
     }
 
     @Override
-    public synchronized void changeQuota(Actor actor, String namespace, String quota, String value, String reason)
+    public void changeQuota(
+            Actor actor, String namespace, String quota, String value, String reason, Optional<QuotaChange> previous)
             throws IOException, ActionRefusedException {
         NamespaceName name = requireKnown(namespace);
         Setting<?> setting = Setting.quotas().stream()
@@ -86,15 +84,15 @@ public final class AdmissionConsole implements ConsoleAdmission {
         } catch (IllegalArgumentException e) {
             throw refused(quota + ": '" + value + "' (" + e.getMessage() + ")");
         }
-        overrides.put(new QuotaChange(namespace, quota, value, actor.user(), clock.instant(), reason));
+        overrides.put(
+                previous,
+                new QuotaChange(namespace, quota, value, actor.user(), clock.instant(), reason),
+                actor.conditions());
     }
 
     @Override
-    public synchronized void restoreQuota(String namespace, String quota) throws IOException, ActionRefusedException {
-        if (overrides.find(namespace, quota).isEmpty()) {
-            throw refused("the quota has no console override to remove");
-        }
-        overrides.remove(namespace, quota);
+    public void restoreQuota(Actor actor, QuotaChange override) throws IOException {
+        overrides.remove(override, actor.conditions());
     }
 
     private NamespaceName requireKnown(String namespace) throws ActionRefusedException {

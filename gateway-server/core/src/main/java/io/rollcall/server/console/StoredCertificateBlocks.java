@@ -3,6 +3,7 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
 import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.StoredRecords;
 import io.rollcall.server.identity.Caller;
 import io.rollcall.server.identity.CertificateBlocklist;
@@ -55,16 +56,16 @@ public final class StoredCertificateBlocks implements CertificateBlocklist {
     }
 
     int count(String namespace) {
-        return blocks.keys(block -> block.certificate().namespace().equals(namespace))
+        return blocks.matching(block -> block.certificate().namespace().equals(namespace))
                 .size();
     }
 
-    void add(CertificateBlock block) throws IOException {
-        blocks.put(key(block.certificate()), block);
+    void add(CertificateBlock block, List<Change> conditions) throws IOException {
+        blocks.replace(key(block.certificate()), null, block, conditions);
     }
 
-    void remove(MemberCertificate certificate) throws IOException {
-        blocks.remove(key(certificate));
+    void remove(CertificateBlock block, List<Change> conditions) throws IOException {
+        blocks.replace(key(block.certificate()), block, null, conditions);
     }
 
     private static String key(MemberCertificate certificate) {

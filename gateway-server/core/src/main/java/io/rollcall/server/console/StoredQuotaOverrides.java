@@ -2,15 +2,19 @@ package io.rollcall.server.console;
 
 import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.StoredRecords;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.server.config.RenamedSettings;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.quota.NamespaceQuotas;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,17 +76,36 @@ public final class StoredQuotaOverrides implements NamespaceQuotas.Overrides {
     }
 
     Optional<QuotaChange> find(String namespace, String quota) {
-        return changes.get(key(namespace, quota))
-                .map(stored ->
-                        new QuotaChange(namespace, quota, stored.value(), stored.by(), stored.at(), stored.reason()));
+        return changes.get(key(namespace, quota)).map(stored -> withName(stored, quota));
     }
 
-    void put(QuotaChange change) throws IOException {
-        changes.put(key(change.namespace(), change.quota()), change);
+    /** Returns the override with the quota's current name. The stored record may have a former name. */
+    private static QuotaChange withName(QuotaChange stored, String quota) {
+        return new QuotaChange(stored.namespace(), quota, stored.value(), stored.by(), stored.at(), stored.reason());
     }
 
-    void remove(String namespace, String quota) throws IOException {
-        changes.remove(key(namespace, quota));
+    /** @param previous the override to replace, as returned by {@link #find} */
+    void put(Optional<QuotaChange> previous, QuotaChange change, List<Change> conditions) throws IOException {
+        replace(change.namespace(), change.quota(), previous, change, conditions);
+    }
+
+    void remove(QuotaChange override, List<Change> conditions) throws IOException {
+        replace(override.namespace(), override.quota(), Optional.of(override), null, conditions);
+    }
+
+    private void replace(
+            String namespace,
+            String quota,
+            Optional<QuotaChange> previous,
+            @Nullable QuotaChange next,
+            List<Change> conditions)
+            throws IOException {
+        String key = key(namespace, quota);
+        Optional<QuotaChange> stored = changes.get(key);
+        if (!stored.map(change -> withName(change, quota)).equals(previous)) {
+            throw new WriteConflictException();
+        }
+        changes.replace(key, stored.orElse(null), next, conditions);
     }
 
     /**

@@ -10,13 +10,15 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the admin console's records, such as accounts, blocked certificates and quota overrides, in the SQLite
  * database {@value #FILE}. The records include password hashes, so they are kept apart from the registry's database,
  * whose backups may be shared with other people.
  *
- * <p>Each change is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
+ * <p>Each commit is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
  */
 public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     /** The name of the database file in the gateway's data directory. */
@@ -111,23 +113,62 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     }
 
     @Override
-    public void put(Kind kind, String key, String json) throws IOException {
-        change("INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)", kind.name(), key, json);
-    }
-
-    @Override
-    public void remove(Kind kind, String key) throws IOException {
-        change("DELETE FROM record WHERE kind = ? AND key = ?", kind.name(), key);
-    }
-
-    private synchronized void change(String sql, String... values) throws IOException {
-        try (PreparedStatement change = connection.prepareStatement(sql)) {
-            for (int i = 0; i < values.length; i++) {
-                change.setString(i + 1, values[i]);
+    public synchronized @Nullable String get(Kind kind, String key) throws IOException {
+        try (PreparedStatement query =
+                connection.prepareStatement("SELECT json FROM record WHERE kind = ? AND key = ?")) {
+            query.setString(1, kind.name());
+            query.setString(2, key);
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() ? row.getString(1) : null;
             }
-            change.executeUpdate();
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
+        }
+    }
+
+    /** No record can change between the comparison and the write, because this object is the database's only writer. */
+    @Override
+    public synchronized boolean commit(List<Change> changes) throws IOException {
+        for (Change change : changes) {
+            if (!Objects.equals(change.expected(), get(change.kind(), change.key()))) {
+                return false;
+            }
+        }
+        try {
+            execute("BEGIN IMMEDIATE");
+            for (Change change : changes) {
+                if (change.isWrite()) {
+                    write(change);
+                }
+            }
+            execute("COMMIT");
+            return true;
+        } catch (SQLException e) {
+            try {
+                execute("ROLLBACK");
+            } catch (SQLException alreadyRolledBack) {
+                e.addSuppressed(alreadyRolledBack);
+            }
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    private void write(Change change) throws SQLException {
+        String kind = change.kind().name();
+        String json = change.replacement();
+        if (json == null) {
+            execute("DELETE FROM record WHERE kind = ? AND key = ?", kind, change.key());
+        } else {
+            execute("INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)", kind, change.key(), json);
+        }
+    }
+
+    private void execute(String sql, String... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setString(i + 1, values[i]);
+            }
+            statement.executeUpdate();
         }
     }
 

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
 import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.ConsoleStore.Change;
+import io.rollcall.adminui.ConsoleStore.Kind;
+import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
@@ -23,6 +27,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,18 +92,19 @@ class AdmissionConsoleTest {
 
         restart();
         assertThat(blocks.contains(NODE, "1f2e")).isTrue();
-        assertThat(admission.blocks()).singleElement().satisfies(block -> {
-            assertThat(block.certificate()).isEqualTo(CERTIFICATE);
-            assertThat(block.by()).isEqualTo("ana");
-            assertThat(block.reason()).isEqualTo("stolen");
+        assertThat(admission.blocks()).singleElement().satisfies(stored -> {
+            assertThat(stored.certificate()).isEqualTo(CERTIFICATE);
+            assertThat(stored.by()).isEqualTo("ana");
+            assertThat(stored.reason()).isEqualTo("stolen");
         });
         assertRefused("the certificate was already blocked by ana", () -> admission.block(ANA, CERTIFICATE, "again"));
 
-        admission.unblock(CERTIFICATE);
+        CertificateBlock block = admission.blocks().get(0);
+        admission.unblock(ANA, block);
         assertThat(notifications).last().isEqualTo("alpha false");
         restart();
         assertThat(admission.blocks()).isEmpty();
-        assertRefused("the certificate is not blocked", () -> admission.unblock(CERTIFICATE));
+        assertConflict(() -> admission.unblock(ANA, block));
     }
 
     @Test
@@ -122,16 +129,20 @@ class AdmissionConsoleTest {
         }
 
         @Override
-        public void put(Kind kind, String key, String json) {}
+        public @Nullable String get(Kind kind, String key) {
+            return null;
+        }
 
         @Override
-        public void remove(Kind kind, String key) {}
+        public boolean commit(List<Change> changes) {
+            return true;
+        }
     }
 
     /** Verifies that a quota override made in the console survives both a configuration reload and a restart. */
     @Test
     void aQuotaOverride_survivesRestartsAndReloads_untilItIsRemoved() throws Exception {
-        admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot");
+        admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
         assertThat(maxNodes()).isEqualTo(5);
         assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
         quotas.replace(Map.of(ALPHA, nodes(30)));
@@ -140,47 +151,84 @@ class AdmissionConsoleTest {
         restart();
         assertThat(maxNodes()).isEqualTo(5);
 
-        admission.restoreQuota("alpha", "quota-nodes");
+        QuotaChange override = overrides.find("alpha", "quota-nodes").orElseThrow();
+        admission.restoreQuota(ANA, override);
         assertThat(maxNodes()).isEqualTo(20);
         restart();
         assertThat(maxNodes()).isEqualTo(20);
-        assertRefused(
-                "the quota has no console override to remove", () -> admission.restoreQuota("alpha", "quota-nodes"));
+        assertConflict(() -> admission.restoreQuota(ANA, override));
     }
 
     @Test
     void anInvalidQuota_isRefusedWithTheSameMessageAsInTheConfiguration() throws Exception {
         assertRefused(
                 "quota-nodes: '0' (expected a number from 1 to 10000000)",
-                () -> admission.changeQuota(ANA, "alpha", "quota-nodes", "0", ""));
+                () -> admission.changeQuota(ANA, "alpha", "quota-nodes", "0", "", Optional.empty()));
         assertRefused(
                 "quota-buffered-bytes: '64' (expected a size such as 64KiB or 16MiB)",
-                () -> admission.changeQuota(ANA, "alpha", "quota-buffered-bytes", "64", ""));
-        assertRefused("there is no quota named port", () -> admission.changeQuota(ANA, "alpha", "port", "1", ""));
+                () -> admission.changeQuota(ANA, "alpha", "quota-buffered-bytes", "64", "", Optional.empty()));
+        assertRefused(
+                "there is no quota named port",
+                () -> admission.changeQuota(ANA, "alpha", "port", "1", "", Optional.empty()));
         assertThat(maxNodes()).isEqualTo(20);
     }
 
     @Test
     void anInvalidStoredOverride_fallsBackToTheConfiguredValue() throws Exception {
-        overrides.put(new QuotaChange("alpha", "quota-nodes", "1000000000000", "ana", Instant.EPOCH, ""));
-        overrides.put(new QuotaChange("alpha", "quota-read-rate", "7", "ana", Instant.EPOCH, ""));
+        overrides.put(
+                Optional.empty(),
+                new QuotaChange("alpha", "quota-nodes", "1000000000000", "ana", Instant.EPOCH, ""),
+                List.of());
+        overrides.put(
+                Optional.empty(),
+                new QuotaChange("alpha", "quota-read-rate", "7", "ana", Instant.EPOCH, ""),
+                List.of());
         assertThat(maxNodes()).isEqualTo(20);
         assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(7);
     }
 
     @Test
     void overrideStoredUnderAFormerName_stillApplies_andCanBeRemoved() throws Exception {
-        store.put(ConsoleStore.Kind.QUOTA_CHANGE, "alpha/quota-reads", """
-                {"namespace":"alpha","quota":"quota-reads","value":"7","by":"ana","at":"2026-12-01T00:00:00Z","because":"test"}""");
+        store.commit(List.of(new Change(Kind.QUOTA_CHANGE, "alpha/quota-reads", null, """
+                {"namespace":"alpha","quota":"quota-reads","value":"7","by":"ana","at":"2026-12-01T00:00:00Z","because":"test"}""")));
         restart();
         assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(7);
         assertThat(overrides.find("alpha", "quota-read-rate"))
                 .contains(new QuotaChange(
                         "alpha", "quota-read-rate", "7", "ana", Instant.parse("2026-12-01T00:00:00Z"), "test"));
 
-        overrides.remove("alpha", "quota-read-rate");
+        overrides.remove(overrides.find("alpha", "quota-read-rate").orElseThrow(), List.of());
         restart();
         assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
+    }
+
+    @Test
+    void aGatewayWithAStaleCache_cannotOverwriteABlockOrAnOverride() throws Exception {
+        AdmissionConsole stale = new AdmissionConsole(
+                new StoredCertificateBlocks(store), new StoredQuotaOverrides(store), quotas, Clock.systemUTC());
+        admission.block(ANA, CERTIFICATE, "stolen");
+        admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
+        assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));
+        assertConflict(() -> stale.changeQuota(ANA, "alpha", "quota-nodes", "9", "", Optional.empty()));
+
+        CertificateBlock first = admission.blocks().get(0);
+        admission.unblock(ANA, first);
+        admission.block(ANA, CERTIFICATE, "stolen again");
+        assertConflict(() -> stale.unblock(ANA, first));
+        restart();
+        assertThat(blocks.contains(NODE, "1f2e")).isTrue();
+        assertThat(maxNodes()).isEqualTo(5);
+    }
+
+    @Test
+    void aUserWhoseAccountWasJustRemoved_changesNothing() {
+        Actor removed = new Actor("bob", "", List.of(Change.check(Kind.ACCOUNT, "bob", "{}")));
+        assertConflict(() -> admission.block(removed, CERTIFICATE, "too late"));
+        assertConflict(() -> admission.changeQuota(removed, "alpha", "quota-nodes", "5", "", Optional.empty()));
+    }
+
+    private static void assertConflict(Action action) {
+        assertThatThrownBy(action::run).isInstanceOf(WriteConflictException.class);
     }
 
     private interface Action {

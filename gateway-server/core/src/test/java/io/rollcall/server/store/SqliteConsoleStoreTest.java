@@ -1,5 +1,6 @@
 package io.rollcall.server.store;
 
+import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,12 +34,12 @@ class SqliteConsoleStoreTest {
     void records_areStoredByKindAndKey_andAreDurableImmediately() throws Exception {
         Path killed = Files.createDirectories(dir.resolve("killed"));
         try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
-            store.put(Kind.ACCOUNT, "anna", "{\"role\": \"viewer\"}");
-            store.put(Kind.ACCOUNT, "anna", "{\"role\": \"operator\"}");
-            store.put(Kind.ACCOUNT, "o'bob", "{}");
-            store.put(Kind.SESSION, "anna", "{}");
-            store.remove(Kind.ACCOUNT, "o'bob");
-            store.remove(Kind.ACCOUNT, "nobody");
+            overwrite(store, Kind.ACCOUNT, "anna", "{\"role\": \"viewer\"}");
+            overwrite(store, Kind.ACCOUNT, "anna", "{\"role\": \"operator\"}");
+            overwrite(store, Kind.ACCOUNT, "o'bob", "{}");
+            overwrite(store, Kind.SESSION, "anna", "{}");
+            overwrite(store, Kind.ACCOUNT, "o'bob", null);
+            overwrite(store, Kind.ACCOUNT, "nobody", null);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                     .isEqualTo("rw-------");
             for (String suffix : new String[] {"", "-wal"}) {
@@ -60,7 +61,7 @@ class SqliteConsoleStoreTest {
     @Test
     void aDamagedFile_isRefusedAndLeftUnchanged() throws Exception {
         try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
-            store.put(Kind.ACCOUNT, "anna", "x".repeat(50_000));
+            overwrite(store, Kind.ACCOUNT, "anna", "x".repeat(50_000));
         }
         byte[] half = java.util.Arrays.copyOf(Files.readAllBytes(file()), 20_000);
         Files.write(file(), half, StandardOpenOption.TRUNCATE_EXISTING);
@@ -91,5 +92,12 @@ class SqliteConsoleStoreTest {
         assertThatThrownBy(() -> SqliteConsoleStore.open(dir))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("newer gateway");
+    }
+
+    @Test
+    void writes_areConditional() throws Exception {
+        try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
+            ConsoleStoreContract.verify(store, store);
+        }
     }
 }

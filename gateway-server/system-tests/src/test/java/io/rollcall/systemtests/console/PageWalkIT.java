@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -186,7 +187,7 @@ class PageWalkIT extends ChromiumIT {
         fixture.backend
                 .admission()
                 .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "the disk was stolen");
-        fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "pilot project");
+        fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "pilot project", Optional.empty());
     }
 
     private void addTypicalNamespaces() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +25,8 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EtcdConsoleStore.class);
     private static final Row<String> ROW = new Row<>("console", String.class);
 
-    /** The maximum number of attempts per write. Retrying is safe, because the writes are idempotent. */
-    private static final int ATTEMPTS = 3;
+    /** The number of attempts to read a record, or to repeat a write whose response was lost. */
+    private static final int ATTEMPTS = 2;
 
     private final Etcd etcd;
     private final EtcdKeys keys;
@@ -135,28 +136,81 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         }
     }
 
-    @Override
-    public void put(Kind kind, String key, String json) throws IOException {
-        write(Requests.put(key(kind, key), ChecksummedValue.write(ROW, kind.name() + "/" + key, 0, json), 0));
-    }
+    /** @param modRevision the revision of the record's last change, or 0 if the record does not exist */
+    private record Stored(@Nullable String json, long modRevision) {}
 
     @Override
-    public void remove(Kind kind, String key) throws IOException {
-        write(Requests.delete(key(kind, key)));
+    public @Nullable String get(Kind kind, String key) throws IOException {
+        return read(kind, key).json();
+    }
+
+    private Stored read(Kind kind, String key) throws IOException {
+        List<KeyValue> found = etcd.range(Requests.get(key(kind, key))).getKvsList();
+        return found.isEmpty()
+                ? new Stored(null, 0)
+                : new Stored(
+                        ChecksummedValue.read(
+                                ROW, kind.name() + "/" + key, 0, found.get(0).getValue()),
+                        found.get(0).getModRevision());
+    }
+
+    /** Compares the records' values, and then writes in a transaction that requires their revisions to be unchanged. */
+    @Override
+    public boolean commit(List<Change> changes) throws IOException {
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        for (Change change : changes) {
+            Stored stored = withRetries(() -> read(change.kind(), change.key()));
+            if (!Objects.equals(stored.json(), change.expected())) {
+                return false;
+            }
+            request.addCompare(Requests.hasModRevision(key(change.kind(), change.key()), stored.modRevision()));
+            if (change.isWrite()) {
+                request.addSuccess(operation(change));
+            }
+        }
+        try {
+            return etcd.txn(request.build()).getSucceeded();
+        } catch (EtcdException e) {
+            // If the first attempt was applied and only its response was lost, the retry fails its comparison.
+            if (!e.isDefinite()
+                    && (withRetries(() -> etcd.txn(request.build())).getSucceeded() || isApplied(changes))) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    private boolean isApplied(List<Change> changes) throws IOException {
+        for (Change change : changes) {
+            if (change.isWrite() && !Objects.equals(change.replacement(), get(change.kind(), change.key()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private RequestOp operation(Change change) throws IOException {
+        ByteString key = key(change.kind(), change.key());
+        String json = change.replacement();
+        return json == null
+                ? Requests.delete(key)
+                : Requests.put(key, ChecksummedValue.write(ROW, change.kind().name() + "/" + change.key(), 0, json), 0);
     }
 
     private ByteString key(Kind kind, String key) {
         return keys.console(kind.name()).concat(ByteString.copyFromUtf8(key));
     }
 
-    private void write(RequestOp change) throws IOException {
-        TxnRequest request = TxnRequest.newBuilder().addSuccess(change).build();
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private static <T> T withRetries(Call<T> call) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                etcd.txn(request);
-                return;
+                return call.run();
             } catch (EtcdException e) {
-                if (e.isDefinite() || attempt == ATTEMPTS) {
+                if (attempt == ATTEMPTS) {
                     throw e;
                 }
             }

@@ -1,20 +1,28 @@
 package io.rollcall.server.store.etcd;
 
+import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the store's listener is notified when a certificate is blocked, even if this gateway's etcd watch missed
- * the event (I2).
+ * the event (I2), and that writes stay conditional when they race or lose their response.
  */
 class EtcdConsoleStoreTest {
+    private static final List<Change> CREATE = List.of(new Change(Kind.ACCOUNT, "anna", null, "chosen"));
+
     private int failures;
 
     private final ReliableEtcd etcd = new ReliableEtcd() {
@@ -31,17 +39,77 @@ class EtcdConsoleStoreTest {
     @Test
     void missedChanges_areReported_evenIfTheFirstReloadFails() throws IOException {
         EtcdConsoleStore store = new EtcdConsoleStore(etcd, "/rollcall/");
-        store.put(Kind.CERTIFICATE_BLOCK, "kept", "1");
-        store.put(Kind.CERTIFICATE_BLOCK, "undone", "2");
+        overwrite(store, Kind.CERTIFICATE_BLOCK, "kept", "1");
+        overwrite(store, Kind.CERTIFICATE_BLOCK, "undone", "2");
         Map<String, String> reported = new HashMap<>();
         assertThat(store.all(Kind.CERTIFICATE_BLOCK, reported::put)).containsOnlyKeys("kept", "undone");
 
-        store.remove(Kind.CERTIFICATE_BLOCK, "undone");
-        store.put(Kind.CERTIFICATE_BLOCK, "new", "3");
+        overwrite(store, Kind.CERTIFICATE_BLOCK, "undone", null);
+        overwrite(store, Kind.CERTIFICATE_BLOCK, "new", "3");
         failures = 1;
         etcd.listeners.get(0).compacted(etcd.etcd.revision());
 
         assertThat(reported).hasSize(2).containsEntry("undone", null).containsEntry("new", "3");
         assertThat(etcd.listeners).as("the store starts a new watch").hasSize(2);
+    }
+
+    @Test
+    void writeBetweenTheComparisonAndTheTransaction_isNotOverwritten() throws IOException {
+        EtcdConsoleStore other = new EtcdConsoleStore(etcd, "/rollcall/");
+        EtcdConsoleStore store = withFirstTransaction(request -> {
+            overwrite(other, Kind.ACCOUNT, "anna", "reset");
+            return etcd.txn(request);
+        });
+        assertThat(store.commit(CREATE)).isFalse();
+        assertThat(store.get(Kind.ACCOUNT, "anna")).isEqualTo("reset");
+    }
+
+    @Test
+    void writeWhoseResponseIsLost_isReportedAsApplied() throws IOException {
+        EtcdConsoleStore store = withFirstTransaction(request -> {
+            etcd.txn(request);
+            throw new IOException("the response is lost");
+        });
+        assertThat(store.commit(CREATE)).isTrue();
+    }
+
+    @Test
+    void retryOfAWrite_doesNotUndoALaterWrite() throws IOException {
+        EtcdConsoleStore other = new EtcdConsoleStore(etcd, "/rollcall/");
+        EtcdConsoleStore store = withFirstTransaction(request -> {
+            etcd.txn(request);
+            overwrite(other, Kind.ACCOUNT, "anna", "reset");
+            throw new IOException("the response is lost");
+        });
+        assertThatThrownBy(() -> store.commit(CREATE)).isInstanceOf(EtcdException.class);
+        assertThat(store.get(Kind.ACCOUNT, "anna")).isEqualTo("reset");
+    }
+
+    private interface Transaction {
+        TxnResponse run(TxnRequest request) throws IOException;
+    }
+
+    /** Returns another gateway's store, whose first transaction is replaced with the given code. */
+    private EtcdConsoleStore withFirstTransaction(Transaction first) {
+        ReliableEtcd shared = etcd;
+        return new EtcdConsoleStore(
+                new ReliableEtcd() {
+                    private int transactions;
+
+                    @Override
+                    public RangeResponse range(RangeRequest request) throws EtcdException {
+                        return shared.range(request);
+                    }
+
+                    @Override
+                    public TxnResponse txn(TxnRequest request) throws EtcdException {
+                        try {
+                            return transactions++ == 0 ? first.run(request) : shared.txn(request);
+                        } catch (IOException e) {
+                            throw new EtcdException("no response", false, e);
+                        }
+                    }
+                },
+                "/rollcall/");
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.ConsoleStoreContract;
 import io.rollcall.server.store.testing.RegistryStoreContract;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.ForwardingStore;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the store contract tests against a real single-member etcd. Each test uses its own key prefix. */
@@ -46,5 +48,13 @@ class EtcdStoreTest extends RegistryStoreContract {
     @Override
     protected boolean isDurable() {
         return true;
+    }
+
+    @Test
+    void consoleWritesOfTwoGateways_areConditional() throws Exception {
+        try (EtcdClient first = client(SharedEtcd.get());
+                EtcdClient second = client(SharedEtcd.get())) {
+            ConsoleStoreContract.verify(new EtcdConsoleStore(first, prefix), new EtcdConsoleStore(second, prefix));
+        }
     }
 }
