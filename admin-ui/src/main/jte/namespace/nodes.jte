@@ -1,4 +1,5 @@
 @import io.rollcall.adminui.namespaces.NamespaceModel
+@import io.rollcall.adminui.namespaces.NodeExcerpt
 @import io.rollcall.adminui.ConsoleBackend.NodeState
 @import io.rollcall.adminui.nodes.NodeOrder
 @import io.rollcall.adminui.page.Formats
@@ -46,13 +47,14 @@
         </tr></thead>
         <tbody>
         @for(var node : selection.rows())
+            !{var excerpt = NodeExcerpt.of(node);}
             <tr data-node-id="${node.id()}" data-state="${Parameters.enumValue(node.state())}" data-leader="${String.valueOf(node.leader())}">
 <th scope="row" class="right num">@if(node.leader())<span class="leader" title="leader"><span aria-hidden="true">★</span><span class="sr">leader</span></span> @endif<a id="node-${node.id()}" href="/namespaces/${summary.name()}/nodes/${node.id()}">${node.id()}</a></th>
 <td data-label="State">@template.part.state(state = node.state())@if(node.bootstrapNode()) <span class="tag" title="Bootstrap node">bootstrap</span>@endif</td>
 <td data-label="Address" class="mono wrap">${HostPort.text(node.host(), node.port())}</td>
 <td data-label="Last heartbeat" class="num">@if(node.hasHeartbeatSince(model.gateway().startedAt()))<time class="nowrap" datetime="${node.lastSeen().toString()}">${Formats.age(node.heartbeatAge())} ago</time>@else<span class="muted" title="No heartbeat since the gateway started">none yet</span>@endif@if(model.missedHeartbeats(node) > 0) <span class="muted nowrap">${Formats.number(model.missedHeartbeats(node))} missed</span>@endif</td>
-<td data-label="Capabilities" class="wrap">@if(node.capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : node.capabilities())<span class="tag">${capability}</span> @endfor</td>
-<td data-label="Metadata" class="wrap">@if(node.metadata().isEmpty())<span class="muted">none</span>@endif@for(var entry : model.metadata(node))<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor</td>
+<td data-label="Capabilities" class="wrap">@if(node.capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : excerpt.capabilities())<span class="tag">${capability}</span> @endfor@template.namespace.more(namespace = summary.name(), node = node.id(), omitted = node.capabilities().size() - excerpt.capabilities().size())</td>
+<td data-label="Metadata" class="wrap">@if(node.metadata().isEmpty())<span class="muted">none</span>@endif@for(var entry : excerpt.metadata())<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor@template.namespace.more(namespace = summary.name(), node = node.id(), omitted = node.metadata().size() - excerpt.metadata().size())</td>
 <td data-label="Joined" class="num nowrap">@template.part.ago(time = node.joinedAt(), now = model.now())</td>
             </tr>
         @endfor

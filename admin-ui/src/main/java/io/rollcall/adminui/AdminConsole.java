@@ -48,6 +48,7 @@ import io.rollcall.adminui.security.SecurityPage;
 import io.rollcall.adminui.signin.AccountPage;
 import io.rollcall.adminui.signin.ApiTokenAuthenticator;
 import io.rollcall.adminui.signin.AuthFilter;
+import io.rollcall.adminui.signin.ConsoleCallers;
 import io.rollcall.adminui.signin.OidcSignInPage;
 import io.rollcall.adminui.signin.PasswordPage;
 import io.rollcall.adminui.signin.ScrapeToken;
@@ -214,6 +215,7 @@ public final class AdminConsole implements AutoCloseable {
                     settings.port(),
                     tls,
                     MAX_FORM_BYTES,
+                    new ConsoleCallers(sessions, tokens, scrapeToken, HealthProbes.PATHS, MetricsPage.PATH),
                     ClientLimits.defaults(),
                     Ticker.systemTicker(),
                     () -> backend.gateway().address());

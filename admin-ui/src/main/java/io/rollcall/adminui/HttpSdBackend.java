@@ -22,6 +22,9 @@ public interface HttpSdBackend<C> {
      */
     void targets(Request request, @Nullable C client, Reply reply);
 
+    /** Returns the name of the namespace whose limits apply to the client. Does not block. */
+    String namespace(C client);
+
     /**
      * A Prometheus service discovery request for a list of scrape targets.
      *

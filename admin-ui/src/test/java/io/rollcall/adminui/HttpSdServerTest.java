@@ -60,6 +60,7 @@ class HttpSdServerTest {
         private final Map<SocketAddress, Runnable> disconnectors = new ConcurrentHashMap<>();
         private volatile Consumer<Reply> responder = reply -> {};
         private volatile @Nullable Request lastRequest;
+        private volatile String namespace = "alpha";
 
         @Override
         public X509ExtendedTrustManager trustManager() {
@@ -88,6 +89,11 @@ class HttpSdServerTest {
             assertThat(client).isEqualTo(request.address());
             lastRequest = request;
             responder.accept(reply);
+        }
+
+        @Override
+        public String namespace(SocketAddress client) {
+            return namespace;
         }
 
         @Override
@@ -196,6 +202,18 @@ class HttpSdServerTest {
                     .containsEntry("capability", List.of("a b", "c"))
                     .containsEntry("port", List.of("1"));
             await().untilAsserted(() -> assertThat(gateway.events).contains("opened by CN=localhost", "sent"));
+        }
+    }
+
+    @Test
+    void i4_unreadResponses_areLimitedPerNamespace() throws Exception {
+        gateway.responder = reply -> reply.targets(ByteBuffer.wrap(new byte[] {'[', ']'}), () -> {});
+        try (StalledClient stalled = new StalledClient(certificates.tls(), server.port())) {
+            gateway.namespace = "stalled";
+            assertThat(stalled.get(PATH, "", 300)).containsOnly(200);
+            assertThat(stalled.get(PATH, "", 1)).containsOnly(429);
+            gateway.namespace = "alpha";
+            assertThat(send(request(PATH)).statusCode()).isEqualTo(200);
         }
     }
 

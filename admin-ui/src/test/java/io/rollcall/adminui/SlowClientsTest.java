@@ -9,6 +9,7 @@ import io.rollcall.adminui.https.ClientLimits;
 import io.rollcall.adminui.https.HttpsConnector;
 import io.rollcall.adminui.https.HttpsServer;
 import io.rollcall.adminui.https.PemIdentity;
+import io.rollcall.adminui.limits.Caller;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -63,20 +64,33 @@ class SlowClientsTest {
         SslContextFactory.Server tls = HttpsConnector.tls(PemIdentity.read(certificates.chain(), certificates.key()));
         server = Javalin.create(config -> {
                     HttpsServer.configure(
-                            config, "localhost", 0, tls, MAX_BODY, ClientLimits.defaults(), ticker, () -> "");
+                            config,
+                            "localhost",
+                            0,
+                            tls,
+                            MAX_BODY,
+                            request -> Caller.ANONYMOUS,
+                            ClientLimits.defaults(),
+                            ticker,
+                            () -> "");
                     config.jetty.threadPool = new QueuedThreadPool(THREADS, THREADS);
                     config.routes.post("/", ctx -> ctx.result(ctx.body()));
                     config.routes.get("/", ctx -> {
                         handled.incrementAndGet();
-                        ctx.result("x".repeat(HttpsServer.MAX_BUFFERED_RESPONSE_BYTES));
+                        ctx.result("x".repeat(200_000));
                     });
                 })
                 .start();
         assertThat(server.jettyServer().server().getThreadPool())
                 .isInstanceOfSatisfying(QueuedThreadPool.class, pool -> assertThat(pool.getMaxThreads())
                         .isEqualTo(THREADS));
+        ServerConnector connector =
+                (ServerConnector) server.jettyServer().server().getConnectors()[0];
+        assertThat(Duration.ofMillis(connector.getIdleTimeout()))
+                .as("Jetty's idle timeout must not cut short the time allowed between requests")
+                .isGreaterThan(ClientLimits.defaults().nextRequestTimeout());
         // Disable Jetty's idle timeout. It uses the real clock, so it could free a blocked thread and hide a failure.
-        ((ServerConnector) server.jettyServer().server().getConnectors()[0]).setIdleTimeout(0);
+        connector.setIdleTimeout(0);
     }
 
     @AfterEach

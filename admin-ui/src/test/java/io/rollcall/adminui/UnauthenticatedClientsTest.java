@@ -3,7 +3,6 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.RawHttpClient.Response;
-import io.rollcall.adminui.https.HttpsServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the responses to well-formed and malformed requests from clients that have no session and no token. */
 class UnauthenticatedClientsTest {
+    /** Responses to unauthenticated clients are limited only in number, so each must be small. */
+    private static final int MAX_PUBLIC_RESPONSE_BYTES = 64 * 1024;
+
     private static final List<String> METHODS = List.of(
             "GET", "HEAD", "OPTIONS", "TRACE", "POST", "PUT", "PATCH", "DELETE", "QUERY", "CONNECT", "PROPFIND", "X");
     private static final Set<String> PUBLIC_PATHS = Set.of("/signin", "/livez", "/readyz");
@@ -186,20 +188,16 @@ class UnauthenticatedClientsTest {
                 .doesNotContain("org.eclipse", "io.javalin", "\tat ", "badMessage", "servlet");
     }
 
-    /**
-     * Verifies that the sign-in page and the assets fit in the response buffer. A larger response is written with
-     * blocking I/O, so an unauthenticated client could tie up a server thread by not reading the response.
-     */
     @Test
-    void publicResponses_fitInTheResponseBuffer() throws IOException {
+    void publicResponses_areSmall() throws IOException {
         String page = rawClient.request("GET", "/signin").body();
         Matcher assetDirectory = Pattern.compile("/assets/\\w+/").matcher(page);
         assertThat(assetDirectory.find()).isTrue();
         for (String name : List.of("console.css", "theme.js", "live.js", "icon.svg", "htmx.js")) {
             Response asset = rawClient.request("GET", assetDirectory.group() + name);
             assertThat(asset.status()).isEqualTo(200);
-            assertThat(asset.body().length()).isBetween(1, HttpsServer.MAX_BUFFERED_RESPONSE_BYTES);
+            assertThat(asset.body().length()).isBetween(1, MAX_PUBLIC_RESPONSE_BYTES);
         }
-        assertThat(page.length()).isLessThan(HttpsServer.MAX_BUFFERED_RESPONSE_BYTES);
+        assertThat(page.length()).isLessThan(MAX_PUBLIC_RESPONSE_BYTES);
     }
 }

@@ -15,15 +15,26 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
  */
 public final class EventApi {
+    private static final int MAX_EVENTS = 10_000;
+
+    /** The approximate size of an event in memory. */
+    private static final long EVENT_BYTES = 1_024;
+
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/audit", ctx -> {
             ConsoleReports reports = Viewer.of(ctx).backend().reports();
-            EventPage page = reports.events(EventRequests.query(ctx, EventRequests.MAX_EVENTS));
-            ctx.json(new Events(
+            EventPage page = reports.events(EventRequests.query(ctx, MAX_EVENTS, MAX_EVENTS));
+            Events envelope = new Events(
                     page.since().orElse(null),
                     page.hasOlder(),
                     reports.verifiedLines().orElse(null),
-                    page.events().stream().map(Event::of).toList()));
+                    List.of());
+            JsonLists.respond(
+                    ctx,
+                    envelope,
+                    page.events(),
+                    Event::of,
+                    EVENT_BYTES * page.events().size());
         });
         routes.get("/api/v1/audit/{event}", ctx -> ctx.json(Event.of(EventRequests.event(ctx))));
     }

@@ -7,6 +7,7 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.OverviewBackend;
+import io.rollcall.adminui.https.StreamedBody;
 import io.rollcall.adminui.namespaces.NamespaceOrder;
 import io.rollcall.adminui.namespaces.NamespaceQuery;
 import io.rollcall.adminui.nodes.NodeCsv;
@@ -16,6 +17,7 @@ import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Durations are in seconds. Lists
@@ -23,6 +25,9 @@ import java.util.List;
  * request has a {@code page} parameter.
  */
 public final class NamespaceApi {
+    // The approximate sizes of a node and of a string in memory, without their text.
+    private static final int NODE_BYTES = 200;
+    private static final int STRING_BYTES = 32;
 
     public void register(RoutesConfig routes) {
         routes.get(
@@ -54,11 +59,13 @@ public final class NamespaceApi {
         routes.get("/api/v1/namespaces/{name}/nodes", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
             NodeSelection selection = selectNodes(ctx, detail);
-            ctx.json(new Nodes(
+            Nodes envelope = new Nodes(
                     detail.summary().name(),
                     detail.summary().revision(),
                     selection.found().size(),
-                    nodes(ctx, selection).stream().map(NodeJson::of).toList()));
+                    List.of());
+            List<NodeView> nodes = nodes(ctx, selection);
+            JsonLists.respond(ctx, envelope, nodes, NodeJson::of, bytes(nodes));
         });
         routes.get("/api/v1/namespaces/{name}/nodes.csv", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
@@ -66,7 +73,8 @@ public final class NamespaceApi {
             ctx.header(
                     "Content-Disposition",
                     "attachment; filename=\"" + detail.summary().name() + "-nodes.csv\"");
-            ctx.result(NodeCsv.of(nodes(ctx, selectNodes(ctx, detail))));
+            List<NodeView> nodes = nodes(ctx, selectNodes(ctx, detail));
+            StreamedBody.respond(ctx, NodeCsv.lines(nodes), bytes(nodes));
         });
     }
 
@@ -78,7 +86,25 @@ public final class NamespaceApi {
      * Returns the requested page of the matching nodes, or all matching nodes if the request does not specify a page.
      */
     private static List<NodeView> nodes(Context ctx, NodeSelection selection) {
-        return ctx.queryParam("page") == null ? selection.found() : selection.rows();
+        // The rows are copied because they are a view that would keep all matching nodes in memory.
+        return ctx.queryParam("page") == null ? selection.found() : List.copyOf(selection.rows());
+    }
+
+    /** Returns the approximate size of the nodes in memory. */
+    private static long bytes(List<NodeView> nodes) {
+        long bytes = 0;
+        for (NodeView node : nodes) {
+            bytes += NODE_BYTES;
+            for (String capability : node.capabilities()) {
+                bytes += STRING_BYTES + capability.length();
+            }
+            for (Map.Entry<String, String> entry : node.metadata().entrySet()) {
+                bytes += 2L * STRING_BYTES
+                        + entry.getKey().length()
+                        + entry.getValue().length();
+            }
+        }
+        return bytes;
     }
 
     private static NamespaceDetail requestedNamespace(Context ctx) {

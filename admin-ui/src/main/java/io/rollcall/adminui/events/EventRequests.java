@@ -15,8 +15,6 @@ import java.util.OptionalInt;
 
 /** Parses the path and query parameters of requests for events. */
 public final class EventRequests {
-    /** The maximum number of events in one response. */
-    public static final int MAX_EVENTS = 10_000;
 
     private EventRequests() {}
 
@@ -24,7 +22,7 @@ public final class EventRequests {
      * Parses the event filter. {@code defaultSize} is the page size to use if the request has no {@code size}
      * parameter.
      */
-    public static EventQuery query(Context ctx, int defaultSize) {
+    public static EventQuery query(Context ctx, int defaultSize, int maxSize) {
         Parameters parameters = new Parameters(ctx);
         int node = parameters.number("node", 0, 1, Integer.MAX_VALUE);
         return new EventQuery(
@@ -35,7 +33,7 @@ public final class EventRequests {
                 parameters.text("reason"),
                 parameters.text("text"),
                 before(parameters.text("before")),
-                parameters.number("size", defaultSize, 1, MAX_EVENTS));
+                parameters.number("size", defaultSize, 1, maxSize));
     }
 
     private static Optional<EventId> before(String text) {

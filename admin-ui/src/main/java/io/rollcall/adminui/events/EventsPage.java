@@ -15,6 +15,7 @@ import java.time.Clock;
  */
 public final class EventsPage {
     private static final int PAGE_SIZE = 100;
+    private static final int MAX_PAGE_SIZE = 1_000;
 
     private final Pages pages;
     private final Clock clock;
@@ -26,7 +27,7 @@ public final class EventsPage {
 
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {
-            EventQuery query = EventRequests.query(ctx, PAGE_SIZE);
+            EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
             pages.renderLive(ctx, () -> listView(Viewer.of(ctx).backend(), query));
         });
         routes.get(

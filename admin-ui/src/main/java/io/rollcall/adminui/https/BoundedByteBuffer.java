@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 /** A growable byte buffer with a maximum size. Not thread-safe. */
 final class BoundedByteBuffer {
     private final int limit;
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
+    private ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
 
     BoundedByteBuffer(int limit) {
         this.limit = limit;
@@ -27,11 +27,10 @@ final class BoundedByteBuffer {
         bytes.reset();
     }
 
-    boolean isEmpty() {
-        return bytes.size() == 0;
-    }
-
-    ByteBuffer toByteBuffer() {
-        return ByteBuffer.wrap(bytes.toByteArray());
+    /** Returns the contents, and releases the buffer's own memory. */
+    ByteBuffer take() {
+        ByteBuffer contents = ByteBuffer.wrap(bytes.toByteArray());
+        bytes = new ByteArrayOutputStream(0);
+        return contents;
     }
 }

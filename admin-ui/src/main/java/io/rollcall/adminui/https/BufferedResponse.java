@@ -8,17 +8,15 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Buffers a response while the handler writes it, and sends the response after the handler has returned. The handler's
- * thread therefore does not wait for a slow client.
+ * Collects a response's body while the handler writes it, so that the handler's thread never waits for a slow client.
+ * Event streams bypass the buffer, because they already use non-blocking writes.
  *
- * <p>Event streams bypass the buffer, because they already use non-blocking writes. Responses larger than
- * {@link HttpsServer#MAX_BUFFERED_RESPONSE_BYTES} also bypass the buffer, and writing such a response may block. A test
- * verifies that every response to an unauthenticated client is below that size, so such clients cannot tie up a thread.
+ * <p>The buffer has no limit of its own, so a handler must bound the size of its response or use {@link StreamedBody}.
  */
 final class BufferedResponse extends Response.Wrapper {
     private static final String EVENT_STREAM_TYPE = "text/event-stream";
 
-    private final BoundedByteBuffer buffer = new BoundedByteBuffer(HttpsServer.MAX_BUFFERED_RESPONSE_BYTES);
+    private final BoundedByteBuffer buffer = new BoundedByteBuffer(Integer.MAX_VALUE);
     private boolean isUnbuffered;
     private boolean isComplete;
 
@@ -31,15 +29,10 @@ final class BufferedResponse extends Response.Wrapper {
         if (isUnbuffered || isEventStream()) {
             isUnbuffered = true;
             super.write(last, content, callback);
-        } else if (buffer.add(content == null ? BufferUtil.EMPTY_BUFFER : content)) {
+        } else {
+            buffer.add(content == null ? BufferUtil.EMPTY_BUFFER : content);
             isComplete |= last;
             callback.succeeded();
-        } else {
-            isUnbuffered = true;
-            super.write(
-                    false,
-                    buffer.toByteBuffer(),
-                    Callback.from(() -> super.write(last, content, callback), callback::failed));
         }
     }
 
@@ -60,12 +53,13 @@ final class BufferedResponse extends Response.Wrapper {
         isComplete = false;
     }
 
-    /** Sends the buffered response. Must be called after the handler has returned. */
-    void send(Callback callback) {
-        if (isUnbuffered) {
-            callback.succeeded();
-        } else {
-            super.write(true, buffer.toByteBuffer(), callback);
-        }
+    /** Returns whether the response bypassed the buffer, and has therefore been sent already. */
+    boolean isUnbuffered() {
+        return isUnbuffered;
+    }
+
+    /** Removes the body from the buffer and returns it. */
+    ByteBuffer takeBody() {
+        return buffer.take();
     }
 }

@@ -1,55 +1,30 @@
 package io.rollcall.adminui.https;
 
-import jakarta.servlet.ServletRequest;
+import io.rollcall.adminui.limits.SharedPool.Permit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The state of one TCP connection and its pending requests. All methods except {@code of} and {@link #trust} are called
- * under the lock of the owning {@link ConnectionLimiter}.
- */
-public final class ClientConnection {
-    static final String ATTRIBUTE = "rollcall.connection";
-
+/** The state of one TCP connection and its pending requests. Guarded by the lock of {@link ConnectionLimiter}. */
+final class ClientConnection {
     private static final int MANY_REQUESTS = 8;
 
-    private final ConnectionLimiter limiter;
     private final Connection connection;
     private final String network;
     private final String address;
     private final Deque<PendingRequest> pending = new ArrayDeque<>();
     private boolean isOpen = true;
-    private boolean isTrusted;
+    private @Nullable Permit trust;
     private boolean hasSentRequest;
     private long lastActivity;
 
-    ClientConnection(ConnectionLimiter limiter, Connection connection, String network, long now) {
-        this.limiter = limiter;
+    ClientConnection(Connection connection, String network, long now) {
+
         this.connection = connection;
         this.network = network;
         this.address = String.valueOf(connection.getEndPoint().getRemoteSocketAddress());
         this.lastActivity = now;
-    }
-
-    /** Returns the connection on which the request arrived. */
-    public static ClientConnection of(ServletRequest request) {
-        return (ClientConnection) request.getAttribute(ATTRIBUTE);
-    }
-
-    /** Same as {@link #of(ServletRequest)}, for handlers that are not servlets. */
-    public static ClientConnection of(Request request) {
-        return (ClientConnection) request.getAttribute(ATTRIBUTE);
-    }
-
-    /**
-     * Marks the client as authenticated. Its connection then no longer counts against the connection limits and is not
-     * evicted to make room for other clients. Has no effect if {@link ClientLimits#maxTrusted} connections are already
-     * exempt.
-     */
-    public void trust() {
-        limiter.trust(this);
     }
 
     void begin(PendingRequest request, long now) {
@@ -63,8 +38,16 @@ public final class ClientConnection {
         lastActivity = now;
     }
 
-    void markTrusted() {
-        isTrusted = true;
+    /** Exempts the connection from the connection limits. The permit is closed when the exemption ends. */
+    void trust(Permit permit) {
+        trust = permit;
+    }
+
+    void distrust() {
+        if (trust != null) {
+            trust.close();
+            trust = null;
+        }
     }
 
     void markClosed() {
@@ -80,7 +63,7 @@ public final class ClientConnection {
     }
 
     boolean isTrusted() {
-        return isTrusted;
+        return trust != null;
     }
 
     String network() {
@@ -115,13 +98,21 @@ public final class ClientConnection {
         return pending.size() > MANY_REQUESTS;
     }
 
+    /** Returns whether many of the pending requests are not counted against the limits of any user. */
+    boolean hasManyUnauthenticatedRequests() {
+        return pending.stream()
+                        .filter(request -> !request.caller().isAuthenticated())
+                        .count()
+                > MANY_REQUESTS;
+    }
+
     /** Returns whether the client has exceeded one of the timeouts. */
     boolean isTimedOut(ClientLimits limits, long now) {
         if (pending.isEmpty()) {
             return now - lastActivity
                     > (hasSentRequest ? limits.nextRequestTimeout() : limits.firstRequestTimeout()).toNanos();
         }
-        return pending.stream().anyMatch(request -> request.isTimedOut(limits, isTrusted, now));
+        return pending.stream().anyMatch(request -> request.isTimedOut(limits, now));
     }
 
     /** Closes the socket without sending a response and without blocking. */

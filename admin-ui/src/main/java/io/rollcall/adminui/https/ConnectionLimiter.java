@@ -1,6 +1,8 @@
 package io.rollcall.adminui.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.adminui.limits.Caller;
+import io.rollcall.adminui.limits.SharedPool;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -20,30 +22,39 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *  a connection opens        ──► it counts against the limit of its network and against the total limit
  *  a limit is exceeded       ──► a connection of that network (for the total limit, the busiest network) is evicted
- *  the client authenticates  ──► its connection is no longer counted and is never evicted
+ *  the client authenticates  ──► its connection is trusted: it is no longer counted and is never evicted
  *  every second              ──► connections that are too slow to send a request or read a response are closed
  * </pre>
  *
  * <p>A network is one IPv4 address or one IPv6 /64 prefix. New connections are never refused. Instead, the connection
  * that has been idle longest is evicted, so a client that completes its request promptly is served regardless of how
  * many others stall. Connections with many pending requests are evicted first, and a connection is never evicted while
- * its request is being processed. Thread-safe.
+ * its request is being processed.
+ *
+ * <p>The trusted connections are divided among users and namespaces. A connection loses that status while it has many
+ * pending requests without credentials, because {@link RequestLimiter} does not count those requests. Thread-safe.
  */
 final class ConnectionLimiter implements Connection.Listener {
     private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+    private static final int MAX_TRUSTED_PER_USER = 32;
+    private static final int MAX_TRUSTED_PER_NAMESPACE = 64;
+
     private final ClientLimits limits;
+    private final SharedPool trusted;
     private final Ticker ticker;
     private final Map<Connection, ClientConnection> open = new HashMap<>();
     private final Map<String, Integer> weightByNetwork = new HashMap<>();
     private int totalWeight;
-    private int trustedCount;
+
     private long closedCount;
     private long lastLogTime;
 
     ConnectionLimiter(ClientLimits limits, Ticker ticker) {
         this.limits = limits;
+        this.trusted =
+                new SharedPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_NAMESPACE, limits.maxTrusted());
         this.ticker = ticker;
         this.lastLogTime = ticker.read() - LOG_INTERVAL.toNanos();
     }
@@ -56,7 +67,7 @@ final class ConnectionLimiter implements Connection.Listener {
     public void onOpened(Connection connection) {
         if (connection instanceof SslConnection) {
             String network = network(connection.getEndPoint().getRemoteSocketAddress());
-            ClientConnection client = new ClientConnection(this, connection, network, ticker.read());
+            ClientConnection client = new ClientConnection(connection, network, ticker.read());
             synchronized (this) {
                 open.put(connection, client);
                 addWeight(client, 1);
@@ -81,21 +92,26 @@ final class ConnectionLimiter implements Connection.Listener {
             if (client == null) {
                 return Optional.empty();
             }
+            addWeight(client, -client.weight());
             client.begin(pending, ticker.read());
-            addWeight(client, 1);
+            updateTrust(client, pending.caller());
+            addWeight(client, client.weight());
         }
         evictIfOverLimit(client);
         return Optional.of(client);
     }
 
-    /** Records that the request's whole body has arrived, so the server is now processing the request. */
-    synchronized void bodyReceived(PendingRequest pending) {
-        pending.bodyReceived(ticker.read());
+    private void updateTrust(ClientConnection client, Caller caller) {
+        if (client.hasManyUnauthenticatedRequests()) {
+            client.distrust();
+        } else if (caller.isAuthenticated() && !client.isTrusted()) {
+            trusted.tryAcquire(caller).ifPresent(client::trust);
+        }
     }
 
-    /** Records that the server has produced the response and is now waiting for the client to read it. */
-    synchronized void handled(PendingRequest pending) {
-        pending.handled(ticker.read());
+    /** Records that the request has moved to another stage. */
+    synchronized void enter(PendingRequest pending, PendingRequest.Stage stage) {
+        pending.enter(stage, ticker.read());
     }
 
     /** Records that the request has completed, successfully or not. */
@@ -103,14 +119,6 @@ final class ConnectionLimiter implements Connection.Listener {
         if (client.isOpen()) {
             addWeight(client, -1);
             client.end(pending, ticker.read());
-        }
-    }
-
-    synchronized void trust(ClientConnection client) {
-        if (client.isOpen() && !client.isTrusted() && trustedCount < limits.maxTrusted()) {
-            addWeight(client, -client.weight());
-            client.markTrusted();
-            trustedCount++;
         }
     }
 
@@ -137,9 +145,7 @@ final class ConnectionLimiter implements Connection.Listener {
     private void remove(ClientConnection client) {
         open.remove(client.connection());
         addWeight(client, -client.weight());
-        if (client.isTrusted()) {
-            trustedCount--;
-        }
+        client.distrust();
         client.markClosed();
     }
 

@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpsConnector {
 
-    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+    /**
+     * The time after which Jetty aborts a connection or a response that makes no progress. It must exceed the timeouts
+     * in {@link ClientLimits}, which would otherwise never take effect.
+     */
+    private static final Duration IDLE_TIMEOUT =
+            ClientLimits.defaults().nextRequestTimeout().plusSeconds(5);
     /** The size of the kernel's accept queue, large enough that a burst of connections does not cause dropped SYNs. */
     private static final int BACKLOG = 512;
     /**

@@ -27,18 +27,15 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>If a gRPC client connects to the console by mistake, it receives an error that gives the gateway's gRPC address.
- * {@link ConnectionLimiter} enforces the timeouts and connection limits.
+ * {@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the limits
+ * per user and per namespace.
  */
 public final class HttpsServer {
-    /**
-     * The maximum size in bytes of a response that is buffered before it is sent. A larger response is written
-     * directly, which can block the handler's thread until the client reads the response.
-     */
-    public static final int MAX_BUFFERED_RESPONSE_BYTES = 64 * 1024;
-
     private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
 
-    private static final int MAX_THREADS = 128;
+    /** The threads beyond those for handlers serve Jetty's own I/O and the health probes. */
+    private static final int MAX_THREADS = RequestLimiter.MAX_THREADS + 32;
+
     private static final int MIN_THREADS = 4;
     /** The thread pool size for a server whose handler never blocks. */
     private static final int MAX_NON_BLOCKING_THREADS = 16;
@@ -61,6 +58,7 @@ public final class HttpsServer {
             int port,
             SslContextFactory.Server tls,
             int maxBodyBytes,
+            CallerIdentifier callers,
             ClientLimits limits,
             Ticker ticker,
             Supplier<String> nodeAddress) {
@@ -69,7 +67,8 @@ public final class HttpsServer {
         config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
         config.jetty.modifyServer(server -> {
             MisdirectedGrpcHandler grpcHandler = new MisdirectedGrpcHandler(nodeAddress);
-            grpcHandler.setHandler(new BufferingHandler(connections, maxBodyBytes, true, ticker));
+            RequestLimiter requests = new RequestLimiter(server.getThreadPool());
+            grpcHandler.setHandler(new BufferingHandler(callers, requests, connections, maxBodyBytes, true, ticker));
             prepare(server, grpcHandler, connections);
         });
         config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
@@ -88,12 +87,16 @@ public final class HttpsServer {
             SslContextFactory.Server tls,
             Handler handler,
             Connection.Listener listener,
+            CallerIdentifier callers,
             ClientLimits limits,
             Ticker ticker) {
         ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
-        BufferingHandler bufferingHandler = new BufferingHandler(connections, NO_BODY, false, ticker);
-        bufferingHandler.setHandler(handler);
         Server server = new Server(new QueuedThreadPool(MAX_NON_BLOCKING_THREADS, MIN_THREADS));
+        RequestLimiter requests = new RequestLimiter(server.getThreadPool());
+        BufferingHandler bufferingHandler =
+                new BufferingHandler(callers, requests, connections, NO_BODY, false, ticker);
+        bufferingHandler.setHandler(handler);
+
         prepare(server, bufferingHandler, connections);
         ServerConnector connector =
                 HttpsConnector.create(server, new HttpConfiguration(), host, port, tls, connections);

@@ -1,34 +1,39 @@
 package io.rollcall.adminui.https;
 
+import io.rollcall.adminui.limits.Caller;
+
 /**
  * Tracks which stage an HTTP request is in and when that stage began, so that slow clients can be timed out. Guarded by
  * the lock of {@link ConnectionLimiter}.
  */
 final class PendingRequest {
+    private final Caller caller;
     private long stageStart;
     private Stage stage = Stage.READING;
 
-    private enum Stage {
+    enum Stage {
         /** The server is waiting for the request body. */
         READING,
+        /** The request is waiting for a thread. */
+        QUEUED,
         /** The server is processing the request. */
         HANDLING,
         /** The server is waiting for the client to read the response. */
         RESPONDING
     }
 
-    PendingRequest(long now) {
+    PendingRequest(Caller caller, long now) {
+        this.caller = caller;
         this.stageStart = now;
     }
 
-    void bodyReceived(long now) {
-        stageStart = now;
-        stage = Stage.HANDLING;
+    Caller caller() {
+        return caller;
     }
 
-    void handled(long now) {
+    void enter(Stage next, long now) {
         stageStart = now;
-        stage = Stage.RESPONDING;
+        stage = next;
     }
 
     /** Returns whether the server is processing the request, as opposed to waiting for the client. */
@@ -40,12 +45,13 @@ final class PendingRequest {
      * Returns whether the current stage has timed out. A response to an authenticated client never times out, because
      * the response may be an event stream that stays open for hours.
      */
-    boolean isTimedOut(ClientLimits limits, boolean isTrusted, long now) {
+    boolean isTimedOut(ClientLimits limits, long now) {
         return switch (stage) {
             case READING -> now - stageStart > limits.bodyTimeout().toNanos();
-            case HANDLING -> false;
+            case QUEUED, HANDLING -> false;
             case RESPONDING ->
-                !isTrusted && now - stageStart > limits.responseTimeout().toNanos();
+                !caller.isAuthenticated()
+                        && now - stageStart > limits.responseTimeout().toNanos();
         };
     }
 }

@@ -9,8 +9,10 @@ import io.rollcall.adminui.https.ClientLimits;
 import io.rollcall.adminui.https.HttpsConnector;
 import io.rollcall.adminui.https.HttpsServer;
 import io.rollcall.adminui.https.PemIdentity;
+import io.rollcall.adminui.limits.Caller;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -20,7 +22,8 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
  * namespace, and the response lists the nodes of that namespace.
  *
  * <pre>
- *  Prometheus ──TLS, client certificate──► {@link ClientCertificates} ──► {@link TargetsHandler} ──► {@link HttpSdBackend}
+ *  Prometheus ──TLS, client certificate──► {@link ClientCertificates} ──► {@link TargetsHandler} ──► {@link
+ *  HttpSdBackend}
  * </pre>
  *
  * Thread-safe.
@@ -61,6 +64,7 @@ public final class HttpSdServer implements AutoCloseable {
                 tls,
                 new TargetsHandler<>(clients, backend, threadMonitor),
                 clients,
+                request -> caller(request, clients, backend),
                 ClientLimits.defaults(),
                 Ticker.systemTicker());
         HttpSdServer started = new HttpSdServer(server, tls);
@@ -74,6 +78,17 @@ public final class HttpSdServer implements AutoCloseable {
             started.closeAfterFailure(e);
             throw e;
         }
+    }
+
+    /** Treats each connection as a user of its own, because all scrapers of a namespace may share one certificate. */
+    private static <C> Caller caller(Request request, ClientIdentityTracker<C> clients, HttpSdBackend<C> backend) {
+        C client = clients.of(request);
+        if (client == null) {
+            return Caller.ANONYMOUS;
+        }
+        String namespace = backend.namespace(client);
+        return Caller.in(
+                namespace, namespace + " at " + request.getConnectionMetaData().getRemoteSocketAddress());
     }
 
     private void closeAfterFailure(Throwable failure) {

@@ -2,7 +2,6 @@ package io.rollcall.adminui.httpsd;
 
 import io.rollcall.adminui.HttpSdBackend;
 import io.rollcall.adminui.ThreadMonitor;
-import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.https.ClientIdentityTracker;
 import io.rollcall.adminui.page.SecurityHeaders;
 import java.nio.ByteBuffer;
@@ -86,7 +85,6 @@ final class TargetsHandler<C> extends Handler.Abstract {
             implements HttpSdBackend.Reply {
         @Override
         public void targets(ByteBuffer json, Runnable onSent) {
-            ClientConnection.of(request).trust();
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, json.remaining());
             response.write(true, json, Callback.from(onSent, callback));

@@ -3,6 +3,10 @@ package io.rollcall.adminui.live;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ThreadMonitor;
+import io.rollcall.adminui.limits.Caller;
+import io.rollcall.adminui.limits.LimitExceededException;
+import io.rollcall.adminui.limits.SharedPool;
+import io.rollcall.adminui.limits.SharedPool.Permit;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.HashMap;
@@ -38,7 +42,11 @@ public final class ChangeBroadcaster implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ChangeBroadcaster.class);
 
+    private static final int MAX_STREAMS_PER_USER = 50;
+    private static final int MAX_STREAMS_PER_NAMESPACE = 100;
+
     private final ConsoleBackend backend;
+    private final SharedPool openStreams;
     private final LiveTimings timings;
     private final ThreadMonitor threadMonitor;
     private final Ticker ticker = Ticker.systemTicker();
@@ -60,6 +68,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
     /** @param threadMonitor notified of the progress and failures of the broadcaster thread */
     public ChangeBroadcaster(ConsoleBackend backend, LiveTimings timings, ThreadMonitor threadMonitor) {
         this.backend = backend;
+        this.openStreams = new SharedPool(
+                "open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_NAMESPACE, timings.maxStreams());
         this.timings = timings;
         this.threadMonitor = threadMonitor;
         this.lastAgeRefresh = ticker.read();
@@ -86,18 +96,26 @@ public final class ChangeBroadcaster implements AutoCloseable {
 
     /**
      * Creates an event stream for the given user or API client and sends the current revision as the stream's first
-     * event. Returns empty if the maximum number of streams is already open.
+     * event.
+     *
+     * @throws LimitExceededException if too many streams are already open
      */
-    synchronized Optional<EventStream> openStream(Viewer viewer, Optional<String> namespace) {
-        if (streams().size() >= timings.maxStreams()) {
-            return Optional.empty();
-        }
+    synchronized EventStream openStream(Viewer viewer, Optional<String> namespace) {
+        Permit permit = openStreams.acquire(Caller.of(viewer.name(), viewer.access()), 1);
         StreamGroup group = groups.computeIfAbsent(
                 new StreamGroup.Scope(viewer.access(), namespace),
                 scope -> new StreamGroup(scope, timings.minEventInterval().toNanos(), ticker.read()));
-        EventStream stream = new EventStream(viewer, group::leave);
-        group.join(stream, backend);
-        return Optional.of(stream);
+        EventStream stream = new EventStream(viewer, closed -> {
+            group.leave(closed);
+            permit.close();
+        });
+        try {
+            group.join(stream, backend);
+        } catch (RuntimeException | Error e) {
+            stream.close();
+            throw e;
+        }
+        return stream;
     }
 
     private synchronized List<EventStream> streams() {

@@ -2,9 +2,7 @@ package io.rollcall.adminui.live;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.page.Problem;
 import io.rollcall.adminui.viewer.Viewer;
 import java.io.IOException;
 import java.util.Optional;
@@ -34,15 +32,10 @@ public final class EventStreams {
     }
 
     private void open(Context ctx, Optional<String> namespace) {
-        Optional<EventStream> stream = broadcaster.openStream(Viewer.of(ctx), namespace);
-        if (stream.isEmpty()) {
-            ctx.header("Retry-After", "10");
-            Problem.json(ctx, HttpStatus.SERVICE_UNAVAILABLE, "Too many console pages are open. Try again later.");
-            return;
-        }
+        EventStream stream = broadcaster.openStream(Viewer.of(ctx), namespace);
         ctx.contentType("text/event-stream; charset=utf-8");
         ctx.header("X-Accel-Buffering", "no");
-        ctx.future(() -> start(stream.get(), ctx));
+        ctx.future(() -> start(stream, ctx));
     }
 
     /**

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The limits and intervals for the server-sent events that keep open console pages up to date.
  *
- * @param maxStreams the maximum number of open streams
+ * @param maxStreams the maximum number of streams that all tenants together may have open
  * @param tickInterval the period over which changes are batched into one event
  * @param minEventInterval the minimum interval between two change events sent to a page, so that the page stays
  *     readable while a namespace changes constantly
@@ -24,6 +24,6 @@ public record LiveTimings(
     /** Returns the limits and intervals used in production. */
     public static LiveTimings defaults() {
         return new LiveTimings(
-                200, Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(15));
+                400, Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(15));
     }
 }

@@ -5,7 +5,6 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.signin.ScrapeToken;
 
 /**
@@ -34,9 +33,7 @@ public final class MetricsPage {
     }
 
     private void requireToken(Context ctx) {
-        if (token.accepts(ctx.header(Header.AUTHORIZATION))) {
-            ClientConnection.of(ctx.req()).trust();
-        } else {
+        if (!token.accepts(ctx.header(Header.AUTHORIZATION))) {
             ctx.status(HttpStatus.UNAUTHORIZED)
                     .header(Header.WWW_AUTHENTICATE, "Bearer")
                     .contentType("text/plain; charset=utf-8")

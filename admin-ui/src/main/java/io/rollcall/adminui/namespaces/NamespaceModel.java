@@ -13,7 +13,6 @@ import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.ShellCommand;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -66,13 +65,6 @@ public record NamespaceModel(
         long interval = detail.heartbeatInterval().toMillis();
         long overdue = node.heartbeatAge().toMillis() - interval / 2;
         return interval <= 0 || overdue < 0 || node.state() == NodeState.FAILED ? 0 : overdue / interval;
-    }
-
-    /** Returns a node's metadata sorted by key, so that the order does not change between refreshes. */
-    public List<Map.Entry<String, String>> metadata(NodeView node) {
-        return node.metadata().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .toList();
     }
 
     public long nearlyFullQuotas() {

@@ -30,7 +30,8 @@ public final class NodeCsv {
 
     private NodeCsv() {}
 
-    public static String of(List<NodeView> nodes) {
+    /** Returns the header and one line per node. Each line is formatted only when the stream is consumed. */
+    public static Stream<String> lines(List<NodeView> nodes) {
         Stream<String> header = Stream.of(line(Stream.of(
                 "node_id",
                 "status",
@@ -43,7 +44,7 @@ public final class NodeCsv {
                 "last_seen",
                 "join_timestamp",
                 "revision")));
-        return Stream.concat(header, nodes.stream().map(NodeCsv::line)).collect(Collectors.joining());
+        return Stream.concat(header, nodes.stream().map(NodeCsv::line));
     }
 
     private static String line(NodeView node) {

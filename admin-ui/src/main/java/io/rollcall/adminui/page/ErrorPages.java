@@ -2,8 +2,10 @@ package io.rollcall.adminui.page;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.javalin.http.Header;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
+import io.rollcall.adminui.limits.LimitExceededException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,10 @@ public final class ErrorPages {
         routes.exception(
                 HttpResponseException.class,
                 (exception, ctx) -> respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception)));
+        routes.exception(LimitExceededException.class, (exception, ctx) -> {
+            ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
+            respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception));
+        });
         routes.exception(Exception.class, (failure, ctx) -> {
             log.error("Console request {} {} failed", ctx.method(), ctx.path(), failure);
             respond(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "See the gateway log for details.");

@@ -8,7 +8,6 @@ import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.accounts.ApiToken;
 import io.rollcall.adminui.accounts.ApiTokens;
-import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.page.Problem;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.Optional;
@@ -37,8 +36,7 @@ public final class ApiTokenAuthenticator {
         Optional<ApiToken> found = tokens.find(secret);
         if (found.isPresent()) {
             ApiToken token = found.get();
-            ClientConnection.of(ctx.req()).trust();
-            Viewer.of("token/" + token.name(), token.access(), gateway, () -> tokens.find(secret)
+            Viewer.of(userName(token), token.access(), gateway, () -> tokens.find(secret)
                             .isPresent())
                     .attachTo(ctx);
         } else {
@@ -47,5 +45,10 @@ public final class ApiTokenAuthenticator {
             Problem.json(ctx, HttpStatus.UNAUTHORIZED, "This API token is unknown or has expired.");
             ctx.skipRemainingHandlers();
         }
+    }
+
+    /** Returns the name that stands for the token where a user's name is expected. */
+    static String userName(ApiToken token) {
+        return "token/" + token.name();
     }
 }

@@ -10,7 +10,6 @@ import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Problem;
 import io.rollcall.adminui.viewer.Viewer;
@@ -107,7 +106,6 @@ public final class AuthFilter {
      */
     private void attachSession(Context ctx, Session session) {
         session.attachTo(ctx);
-        ClientConnection.of(ctx.req()).trust();
         if (!session.isPasswordDue()) {
             new PageUser(session.user(), session.csrf(), sessions.conditions(session)).attachTo(ctx);
             Viewer.of(session.user(), session.access(), gateway, () -> sessions.isValid(session))

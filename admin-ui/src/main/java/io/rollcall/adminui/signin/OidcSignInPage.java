@@ -8,7 +8,6 @@ import io.javalin.http.SameSite;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
-import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.oidc.OidcClient;
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.adminui.oidc.OidcSignInException;
@@ -132,7 +131,6 @@ public final class OidcSignInPage {
             return;
         }
         SessionCookie.set(ctx, sessions.begin(name, access.get()));
-        ClientConnection.of(ctx.req()).trust();
         log.info("{} signed in to the console from {}", name, address);
         audit.signedIn(name, address);
         // Navigate with a Refresh header instead of a redirect. This request is part of a redirect chain that began at

@@ -1,6 +1,7 @@
 package io.rollcall.adminui.signin;
 
 import io.javalin.http.Context;
+import io.rollcall.adminui.limits.Caller;
 import io.rollcall.adminui.viewer.Access;
 
 /**
@@ -44,5 +45,9 @@ public record Session(String id, String user, String csrf, Access access, String
     @Override
     public String toString() {
         return "Session[" + user + "]";
+    }
+
+    Caller caller() {
+        return Caller.of(user, access);
     }
 }

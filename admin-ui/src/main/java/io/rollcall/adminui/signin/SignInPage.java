@@ -9,7 +9,6 @@ import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.PasswordHasher;
-import io.rollcall.adminui.https.ClientConnection;
 import io.rollcall.adminui.https.ClientNetwork;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Pages;
@@ -113,7 +112,6 @@ public final class SignInPage {
         limiter.succeeded(network);
         sessions.peek(SessionCookie.read(ctx)).ifPresent(sessions::end);
         SessionCookie.set(ctx, cookie.get());
-        ClientConnection.of(ctx.req()).trust();
         log.info("{} signed in to the console from {}", user, address);
         audit.signedIn(user, address);
         ctx.redirect(

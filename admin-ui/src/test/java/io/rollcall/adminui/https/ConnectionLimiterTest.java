@@ -3,6 +3,10 @@ package io.rollcall.adminui.https;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.TestTicker;
+import io.rollcall.adminui.https.PendingRequest.Stage;
+import io.rollcall.adminui.limits.Caller;
+import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Role;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.NoSuchAlgorithmException;
@@ -19,6 +23,8 @@ import org.junit.jupiter.api.Test;
 class ConnectionLimiterTest {
     private static final ClientLimits LIMITS = new ClientLimits(
             10, 4, 2, Duration.ofSeconds(10), Duration.ofSeconds(75), Duration.ofSeconds(5), Duration.ofSeconds(30));
+
+    private static final Caller ADMIN = Caller.of("admin", Access.everywhere(Role.ADMINISTRATOR));
 
     private final TestTicker ticker = new TestTicker();
     private final ConnectionLimiter connections = new ConnectionLimiter(LIMITS, ticker);
@@ -82,10 +88,7 @@ class ConnectionLimiterTest {
     void trustedConnections_areNotEvicted_upToTheirLimit() throws Exception {
         List<Socket> signedIn = open("192.0.2.1", 3);
         for (Socket socket : signedIn) {
-            connections
-                    .begin(socket.connection, new PendingRequest(ticker.read()))
-                    .orElseThrow()
-                    .trust();
+            connections.begin(socket.connection, new PendingRequest(ADMIN, ticker.read()));
         }
         open("192.0.2.1", 20);
         assertThat(areOpen(signedIn)).containsExactly(true, true, false);
@@ -100,7 +103,7 @@ class ConnectionLimiterTest {
         Socket quiet = open("192.0.2.1");
         Socket busy = open("192.0.2.1");
         for (int i = 0; i < 3; i++) {
-            connections.begin(busy.connection, new PendingRequest(ticker.read()));
+            connections.begin(busy.connection, new PendingRequest(Caller.ANONYMOUS, ticker.read()));
         }
         assertThat(quiet.isOpen)
                 .as("2 connections and 3 requests exceed the limit of 4, so the oldest connection is evicted")
@@ -123,7 +126,7 @@ class ConnectionLimiterTest {
         largerLimiter.onOpened(young.connection);
         ticker.advance(Duration.ofMillis(1));
         for (int i = 0; i < 19; i++) {
-            largerLimiter.begin(young.connection, new PendingRequest(ticker.read()));
+            largerLimiter.begin(young.connection, new PendingRequest(Caller.ANONYMOUS, ticker.read()));
         }
         assertThat(old.isOpen).isTrue();
         assertThat(young.isOpen).isFalse();
@@ -136,23 +139,46 @@ class ConnectionLimiterTest {
     @Test
     void connectionBeingServed_isKeptUntilItsResponseIsReady() throws Exception {
         Socket waiting = open("192.0.2.1");
-        PendingRequest request = new PendingRequest(ticker.read());
+        PendingRequest request = new PendingRequest(Caller.ANONYMOUS, ticker.read());
         connections.begin(waiting.connection, request);
-        connections.bodyReceived(request);
+        connections.enter(request, Stage.HANDLING);
         open("192.0.2.1", 20);
         advanceAndCheck(Duration.ofHours(1));
         assertThat(waiting.isOpen).isTrue();
 
-        connections.handled(request);
+        connections.enter(request, Stage.RESPONDING);
         open("192.0.2.1", 20);
         assertThat(waiting.isOpen).isFalse();
+    }
+
+    @Test
+    void i4_oneTenant_cannotTakeAllTrustedConnections() throws Exception {
+        List<Socket> sockets = open("192.0.2.1", 3);
+        List<Caller> callers = List.of(Caller.in("alpha", "ann"), Caller.in("alpha", "abe"), Caller.in("beta", "bob"));
+        for (int i = 0; i < 3; i++) {
+            connections.begin(sockets.get(i).connection, new PendingRequest(callers.get(i), ticker.read()));
+        }
+        open("192.0.2.1", 20);
+        assertThat(areOpen(sockets)).containsExactly(true, false, true);
+    }
+
+    @Test
+    void i4_trustedConnection_withManyUnauthenticatedRequests_isEvicted() throws Exception {
+        Socket socket = open("192.0.2.1");
+        connections.begin(socket.connection, new PendingRequest(ADMIN, ticker.read()));
+        for (int i = 0; i < 8; i++) {
+            connections.begin(socket.connection, new PendingRequest(Caller.ANONYMOUS, ticker.read()));
+        }
+        assertThat(socket.isOpen).isTrue();
+        connections.begin(socket.connection, new PendingRequest(Caller.ANONYMOUS, ticker.read()));
+        assertThat(socket.isOpen).isFalse();
     }
 
     @Test
     void closedConnections_noLongerCount() throws Exception {
         for (int i = 0; i < 50; i++) {
             Socket socket = open("192.0.2.1");
-            PendingRequest request = new PendingRequest(ticker.read());
+            PendingRequest request = new PendingRequest(Caller.ANONYMOUS, ticker.read());
             ClientConnection client =
                     connections.begin(socket.connection, request).orElseThrow();
             connections.end(client, request);
@@ -169,7 +195,7 @@ class ConnectionLimiterTest {
         assertThat(idle.isOpen).isTrue();
         advanceAndCheck(Duration.ofSeconds(1));
         assertThat(idle.isOpen).isFalse();
-        assertThat(connections.begin(idle.connection, new PendingRequest(ticker.read())))
+        assertThat(connections.begin(idle.connection, new PendingRequest(Caller.ANONYMOUS, ticker.read())))
                 .isEmpty();
     }
 
@@ -177,10 +203,7 @@ class ConnectionLimiterTest {
     @Test
     void incompleteBody_timesOut_evenForSignedInUsers() throws Exception {
         Socket socket = open("192.0.2.1");
-        connections
-                .begin(socket.connection, new PendingRequest(ticker.read()))
-                .orElseThrow()
-                .trust();
+        connections.begin(socket.connection, new PendingRequest(ADMIN, ticker.read()));
         advanceAndCheck(Duration.ofSeconds(5));
         assertThat(socket.isOpen).isTrue();
         advanceAndCheck(Duration.ofSeconds(1));
@@ -192,14 +215,9 @@ class ConnectionLimiterTest {
         Socket anonymous = open("192.0.2.1");
         Socket signedIn = open("192.0.2.1");
         for (Socket socket : List.of(anonymous, signedIn)) {
-            PendingRequest request = new PendingRequest(ticker.read());
-            ClientConnection client =
-                    connections.begin(socket.connection, request).orElseThrow();
-            connections.bodyReceived(request);
-            connections.handled(request);
-            if (socket == signedIn) {
-                client.trust();
-            }
+            PendingRequest request = new PendingRequest(socket == signedIn ? ADMIN : Caller.ANONYMOUS, ticker.read());
+            connections.begin(socket.connection, request);
+            connections.enter(request, Stage.RESPONDING);
         }
         advanceAndCheck(Duration.ofSeconds(31));
         assertThat(anonymous.isOpen).isFalse();
@@ -209,7 +227,7 @@ class ConnectionLimiterTest {
     @Test
     void idleConnectionBetweenRequests_hasALongerTimeout() throws Exception {
         Socket socket = open("192.0.2.1");
-        PendingRequest request = new PendingRequest(ticker.read());
+        PendingRequest request = new PendingRequest(Caller.ANONYMOUS, ticker.read());
         connections.end(connections.begin(socket.connection, request).orElseThrow(), request);
         advanceAndCheck(Duration.ofSeconds(75));
         assertThat(socket.isOpen).isTrue();

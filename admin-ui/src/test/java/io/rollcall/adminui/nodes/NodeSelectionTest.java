@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -70,8 +71,14 @@ class NodeSelectionTest {
 
     @Test
     void csv_neutralizesFormulas_andPreservesNodeData() {
-        String csv = NodeCsv.of(List.of(
-                node(1, "=HYPERLINK(\"x\")", NodeState.ACTIVE, 1, List.of("a,b"), Map.of("note", "=1+1\n\"quoted\""))));
+        String csv = NodeCsv.lines(List.of(node(
+                        1,
+                        "=HYPERLINK(\"x\")",
+                        NodeState.ACTIVE,
+                        1,
+                        List.of("a,b"),
+                        Map.of("note", "=1+1\n\"quoted\""))))
+                .collect(Collectors.joining());
         assertThat(csv)
                 .startsWith("node_id,status,leader,")
                 .contains("1,active,false,false,\"'=HYPERLINK(\"\"x\"\")\",5000,\"[\"\"a,b\"\"]\","
@@ -82,7 +89,8 @@ class NodeSelectionTest {
     @Test
     void csv_hasNoFormula_atAnySeparator_andTheJsonKeepsItsValue() throws IOException {
         List<String> values = List.of(";=1+1;", "a, @b", "\t+1", "-1", ";;-2", ";\uFF1D1", "\u2028=1");
-        String csv = NodeCsv.of(List.of(node(1, "10.0.0.1", NodeState.ACTIVE, 1, values, Map.of("k;=1", ",=2"))));
+        String csv = NodeCsv.lines(List.of(node(1, "10.0.0.1", NodeState.ACTIVE, 1, values, Map.of("k;=1", ",=2"))))
+                .collect(Collectors.joining());
 
         assertThat(csv.split("[,;\t\u2028]")).noneMatch(cell -> cell.matches("(?s)[ \"]*[-=+@\uFF1D].*"));
         String capabilities =

@@ -105,6 +105,12 @@ public final class HttpSdService implements HttpSdBackend<Connection> {
         }
     }
 
+    @Override
+    public String namespace(Connection client) {
+        NamespaceName namespace = client.identity().namespace();
+        return namespace == null ? "" : namespace.value();
+    }
+
     private Authentication authenticate(Request request, @Nullable Connection client) {
         Authentication identified = authenticator.identify(client);
         return authenticator.needsToken(identified, permissions.credentials(MethodPermissions.TARGETS))

@@ -15,6 +15,7 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.ProcessMemory;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;

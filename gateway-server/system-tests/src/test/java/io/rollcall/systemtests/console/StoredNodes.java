@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Writes nodes directly into the store before the gateway starts, because registering thousands of nodes over the
@@ -37,29 +38,38 @@ final class StoredNodes {
      * 1.
      */
     static void write(Path dataDir, Map<String, Integer> counts) throws IOException {
+        write(dataDir, counts, StoredNodes::metadata);
+    }
+
+    /** Same as {@link #write(Path, Map)}, but {@code metadata} supplies the metadata for each node ID. */
+    static void write(Path dataDir, Map<String, Integer> counts, IntFunction<Map<String, String>> metadata)
+            throws IOException {
         Files.createDirectories(dataDir);
         try (RegistryStore store = SqliteStore.open(dataDir, new SecureRandom())) {
             for (Map.Entry<String, Integer> count : counts.entrySet()) {
-                store.commit(List.of(registered(new NamespaceName(count.getKey()), count.getValue())));
+                store.commit(List.of(registered(new NamespaceName(count.getKey()), count.getValue(), metadata)));
             }
         }
     }
 
-    private static NamespaceChanges registered(NamespaceName namespace, int nodes) {
+    private static NamespaceChanges registered(
+            NamespaceName namespace, int nodes, IntFunction<Map<String, String>> metadata) {
         Instant now = Instant.now();
         NamespaceState state = NamespaceState.empty(now);
         List<LogEntry> entries = new ArrayList<>();
         for (int id = 1; id <= nodes; id++) {
-            Change change = new Change.NodeChanged(node(id, now), Optional.empty());
+            Change change = new Change.NodeChanged(node(id, metadata.apply(id), now), Optional.empty());
             state = change.applyTo(state);
             entries.add(new LogEntry(change, state.bootstrap().epoch()));
         }
         return new NamespaceChanges(namespace, entries, state);
     }
 
-    private static Node node(int id, Instant now) {
-        Map<String, String> metadata =
-                Map.of("zone", id % 4 == 0 ? "north" : "south", "version", "1.4.2", "rack", "r" + id % 40);
+    private static Map<String, String> metadata(int id) {
+        return Map.of("zone", id % 4 == 0 ? "north" : "south", "version", "1.4.2", "rack", "r" + id % 40);
+    }
+
+    private static Node node(int id, Map<String, String> metadata, Instant now) {
         NodeDetails details =
                 new NodeDetails("10.1." + id / 256 + "." + id % 256, 5000, List.of("raft", "gossip"), metadata);
         Session session = new Session(NodeId.of(id), new Incarnation(id, false));

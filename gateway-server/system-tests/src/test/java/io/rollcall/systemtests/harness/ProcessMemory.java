@@ -1,7 +1,5 @@
-package io.rollcall.systemtests.api;
+package io.rollcall.systemtests.harness;
 
-import io.rollcall.systemtests.harness.ConsoleHttp;
-import io.rollcall.systemtests.harness.GatewayProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,17 +11,17 @@ import java.util.regex.Pattern;
  * The memory that a gateway process uses after a full garbage collection, in bytes. Heap usage is read from the JVM's
  * class histogram, and direct memory usage is read from the gateway's metrics.
  */
-record ProcessMemory(long heap, long direct) {
+public record ProcessMemory(long heap, long direct) {
     private static final Pattern LIVE = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)\\s*$");
     private static final Pattern DIRECT = Pattern.compile("(?m)^rollcall_memory_direct_bytes (\\S+)$");
 
-    static ProcessMemory of(GatewayProcess gateway) throws Exception {
+    public static ProcessMemory of(GatewayProcess gateway) throws Exception {
         long heap = Long.parseLong(extract(LIVE, jcmd(gateway, "GC.class_histogram")));
         return new ProcessMemory(heap, direct(gateway));
     }
 
     /** Returns the direct memory in use, in bytes, without running a garbage collection. */
-    static long direct(GatewayProcess gateway) throws Exception {
+    public static long direct(GatewayProcess gateway) throws Exception {
         return (long) Double.parseDouble(extract(DIRECT, ConsoleHttp.scrape(gateway)));
     }
 

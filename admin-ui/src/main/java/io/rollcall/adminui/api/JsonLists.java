@@ -1,0 +1,40 @@
+package io.rollcall.adminui.api;
+
+import io.javalin.http.ContentType;
+import io.javalin.http.Context;
+import io.javalin.json.JsonMapper;
+import io.rollcall.adminui.https.StreamedBody;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Streams a JSON object whose last field is a list that may be long. */
+final class JsonLists {
+    private static final String END = "]}";
+
+    private JsonLists() {}
+
+    /**
+     * @param envelope the object to send, with an empty list as its last field
+     * @param items the immutable contents of that list
+     * @param toJson converts an item to the value that is serialized
+     * @param dataBytes the approximate size of the items in memory
+     */
+    static <T> void respond(Context ctx, Object envelope, List<T> items, Function<T, Object> toJson, long dataBytes) {
+        JsonMapper mapper = ctx.jsonMapper();
+        String empty = serialize(mapper, envelope);
+        if (!empty.endsWith("[" + END)) {
+            throw new IllegalArgumentException("the last field of " + envelope.getClass() + " is not an empty list");
+        }
+        Stream<String> start = Stream.of(empty.substring(0, empty.length() - END.length()));
+        Stream<String> elements = IntStream.range(0, items.size())
+                .mapToObj(i -> (i == 0 ? "" : ",") + serialize(mapper, toJson.apply(items.get(i))));
+        ctx.contentType(ContentType.APPLICATION_JSON);
+        StreamedBody.respond(ctx, Stream.concat(Stream.concat(start, elements), Stream.of(END)), dataBytes);
+    }
+
+    private static String serialize(JsonMapper mapper, Object value) {
+        return mapper.toJsonString(value, value.getClass());
+    }
+}

@@ -1,0 +1,41 @@
+package io.rollcall.adminui.namespaces;
+
+import io.rollcall.adminui.ConsoleBackend.NodeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/**
+ * The capabilities and metadata that fit in a row of the node table. Nodes choose these values, so showing all of them
+ * would let a tenant make a page tens of megabytes long. The node's own page shows everything.
+ *
+ * @param metadata the entries that fit, sorted by key so that the order does not change between refreshes
+ */
+public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, String>> metadata) {
+    private static final int MAX_ITEMS = 8;
+    private static final int MAX_CHARACTERS = 256;
+
+    public static NodeExcerpt of(NodeView node) {
+        List<Map.Entry<String, String>> sorted = node.metadata().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .toList();
+        return new NodeExcerpt(
+                fitting(node.capabilities(), String::length),
+                fitting(
+                        sorted,
+                        entry -> entry.getKey().length() + entry.getValue().length()));
+    }
+
+    private static <T> List<T> fitting(List<T> items, ToIntFunction<T> length) {
+        List<T> shown = new ArrayList<>();
+        int remaining = MAX_CHARACTERS;
+        for (T item : items) {
+            if (shown.size() < MAX_ITEMS && length.applyAsInt(item) <= remaining) {
+                shown.add(item);
+                remaining -= length.applyAsInt(item);
+            }
+        }
+        return shown;
+    }
+}
