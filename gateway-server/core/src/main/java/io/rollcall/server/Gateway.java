@@ -15,6 +15,7 @@ import io.rollcall.server.reload.Reloadable;
 import io.rollcall.server.reload.Reloader;
 import io.rollcall.server.store.SqliteLibrary;
 import io.rollcall.server.transport.CertificateReloader;
+import io.rollcall.server.transport.EventLoops;
 import io.rollcall.server.transport.TlsLibrary;
 import io.rollcall.server.watchdog.OutOfMemory;
 import io.rollcall.server.watchdog.ThreadHeartbeat;
@@ -146,7 +147,9 @@ public final class Gateway implements AutoCloseable {
         // Start the lease sweeper (the task that expires node leases) after the node port opens, so that startup time
         // does not count against the leases. On shutdown, the sweeper stops before the port closes, so that the sweeper
         // does not mark the disconnected nodes as suspected.
-        closer.register(parts.sweeper).start();
+        closer.register(parts.sweeper)
+                .start(() -> CompletableFuture.allOf(
+                        eventLoops().map(EventLoops::whenCaughtUp).toArray(CompletableFuture<?>[]::new)));
         closer.register(reloader).start();
         identity.policies.onChange(() -> identity.connections.sweepSoon(core.threads.sweeps));
         var unused = core.threads.sweeps.scheduleWithFixedDelay(identity.connections::sweep, 1, 1, TimeUnit.SECONDS);
@@ -157,8 +160,13 @@ public final class Gateway implements AutoCloseable {
         });
         closer.register(core.serving::markShuttingDown);
         criticalThreads().forEach(core.watchdog::watch);
-        nodes.sockets.registerWith(core.watchdog);
+        eventLoops().forEach(loops -> loops.registerWith(core.watchdog));
         closer.register(core.watchdog).start();
+    }
+
+    /** Returns the event loops on which heartbeats arrive, from nodes and from other gateways. */
+    private Stream<EventLoops> eventLoops() {
+        return Stream.concat(Stream.of(nodes.sockets.eventLoops()), peerPort.map(port -> port.eventLoops).stream());
     }
 
     /**

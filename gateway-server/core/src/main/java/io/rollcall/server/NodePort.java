@@ -72,7 +72,7 @@ final class NodePort {
             XdsApi xds,
             Optional<Peers> peers,
             Closer closer) {
-        sockets = closer.register(new SocketTracker(
+        sockets = closer.register(SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS),
                 config.get(Setting.PROXY_PROTOCOL_FROM),
                 core.audit.access(),

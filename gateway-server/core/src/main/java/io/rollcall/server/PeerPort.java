@@ -18,7 +18,9 @@ import io.rollcall.server.identity.grpc.ForwardedCallerInterceptor;
 import io.rollcall.server.identity.grpc.PeerInterceptor;
 import io.rollcall.server.liveness.ForwardedHeartbeatService;
 import io.rollcall.server.store.etcd.Reachability;
+import io.rollcall.server.transport.EventLoops;
 import io.rollcall.server.transport.PeerEndpoint;
+import io.rollcall.server.transport.SocketTracker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +37,8 @@ final class PeerPort {
     private static final String REMEDY =
             "make sure that every gateway can reach etcd and the other gateways' peer ports, and check the settings"
                     + " peer-certificate, peer-ca and peer-crl";
+
+    final EventLoops eventLoops;
 
     private final String host;
     private final ClusterCoordinator cluster;
@@ -55,15 +59,19 @@ final class PeerPort {
         this.cluster = core.cluster.orElseThrow();
         this.peers = peers;
         this.closer = closer;
-        PeerInterceptor gateways = new PeerInterceptor(peers.trust, cluster.store.gateways()::isRunning);
-        // Refused calls are not throttled or audited on this port. The forwarding gateway returns the error to the
-        // original caller, and records the refusal in its own audit log.
+        PeerInterceptor gateways =
+                new PeerInterceptor(peers.trust, cluster.store.gateways()::isRunning, core.audit.refusals());
+        SocketTracker sockets = closer.register(SocketTracker.forPeers(core.audit.access(), core.ticker::nanos));
+        eventLoops = sockets.eventLoops();
+        // The PeerInterceptor audits the refusals of gateways. The refusal of a forwarded call is not throttled or
+        // audited here, because the forwarding gateway does both when it returns the error to the original caller.
         RefusalInterceptor refusals = new RefusalInterceptor(
                 core.random, RefusalThrottle.none(), RefusalListener.NOOP, ReplyBudget.UNLIMITED);
         endpoint = new PeerEndpoint(
                 host,
                 config.get(Setting.PEER_PORT).orElseThrow(),
                 peers.tls,
+                sockets,
                 gateways,
                 List.of(refusals, gateways),
                 List.of(

@@ -1,8 +1,10 @@
 package io.rollcall.net;
 
 import java.math.BigInteger;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,6 +17,7 @@ import java.util.regex.Pattern;
  */
 public record Network(InetAddress baseAddress, int bits) {
     private static final Pattern PATTERN = Pattern.compile("(?<address>[^/]*)(/(?<bits>[0-9]{1,3}))?");
+    private static final int CLIENT_PREFIX_BITS = 64;
 
     /**
      * Parses an IP address with an optional prefix length. Host names are not resolved.
@@ -44,6 +47,24 @@ public record Network(InetAddress baseAddress, int bits) {
             throw new BadAddressException(text, "a prefix length of at most " + maxBits + " bits");
         }
         return new Network(address, prefixLength);
+    }
+
+    /**
+     * Returns the network to which a client's limits apply. Each IPv4 address is its own network. IPv6 addresses are
+     * grouped by /64 prefix, because one subscriber usually controls a whole /64 (RFC 6177 §2). The networks of two
+     * addresses in one group are equal.
+     */
+    public static Network ofClient(InetAddress address) {
+        if (!(address instanceof Inet6Address)) {
+            return new Network(address, bitsOf(address));
+        }
+        byte[] prefix = address.getAddress();
+        Arrays.fill(prefix, CLIENT_PREFIX_BITS / Byte.SIZE, prefix.length, (byte) 0);
+        try {
+            return new Network(InetAddress.getByAddress(prefix), CLIENT_PREFIX_BITS);
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("an IPv6 address does not have 16 bytes", e);
+        }
     }
 
     /** Returns whether the address is in this network. */

@@ -123,12 +123,12 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     }
 
     @Override
-    public void connectionLimitReached(String address) {
+    public void connectionLimitReached(String port, String address) {
         if (limiter.tryAcquire(Kind.CONNECTION, null, Refusal.TOO_MANY_CONNECTIONS.name(), REFUSAL_BUDGET)) {
             trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONNECTION)
                     .with("from", address)
                     .refused(Refusal.TOO_MANY_CONNECTIONS.name())
-                    .with("message", "the gateway has reached its limit of open connections"));
+                    .with("message", "the " + port + " has reached its limit of open connections"));
         }
     }
 

@@ -27,7 +27,7 @@ public interface IdentityListener {
         public void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons) {}
 
         @Override
-        public void connectionLimitReached(String address) {}
+        public void connectionLimitReached(String port, String address) {}
 
         @Override
         public void handshakeFailed(HandshakeFailure failure) {}
@@ -62,8 +62,12 @@ public interface IdentityListener {
      */
     void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons);
 
-    /** Called when a socket is closed before its handshake because too many connections are open. */
-    void connectionLimitReached(String address);
+    /**
+     * Called when a socket is closed before the end of its handshake because too many connections are open.
+     *
+     * @param port the name of the port, such as "node port"
+     */
+    void connectionLimitReached(String port, String address);
 
     /** Called once for each failed handshake. */
     void handshakeFailed(HandshakeFailure failure);

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Tracks the periods in which the gateway itself was paused, because its process was stopped, it was in a long garbage
- * collection, or it could not write to its store. Nodes cannot renew their leases or register again during a pause, so
- * that time does not count against any lease (T4).
+ * collection, its event loops were overloaded, or it could not write to its store. Nodes cannot renew their leases or
+ * register again during a pause, so that time does not count against any lease (T4).
  *
  * <p>The {@link LeaseSweeper} calls {@link #tick} once per period to show that the gateway is running. If a call is
  * more than one period late, the gateway is considered paused between the call's due time and its actual time. For

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Periodically checks all leases and submits the resulting node status changes to the registry's writer thread. Each
@@ -46,6 +47,7 @@ public final class LeaseSweeper implements AutoCloseable {
     private final LeaseRules rules;
     private final Clock clock;
     private final Map<NamespaceName, NamespaceSweep> sweeps = new ConcurrentHashMap<>();
+    private CompletableFuture<?> nextSweep = CompletableFuture.completedFuture(null);
     private volatile boolean isClosed;
     private final SharedTimer executor = new SharedTimer("lease-sweeper");
 
@@ -71,9 +73,24 @@ public final class LeaseSweeper implements AutoCloseable {
         return period.compareTo(MIN_PERIOD) < 0 ? MIN_PERIOD : period;
     }
 
-    public void start() {
+    /**
+     * Starts the periodic sweeps. Each sweep first waits for the event loops, so that it counts the heartbeats that
+     * have already arrived. If the loops are overloaded, the sweep is late, and the delay counts as a gateway pause
+     * (T4).
+     *
+     * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
+     */
+    public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp) {
         long period = period(settings.get(Setting.NODE_TIMEOUT)).toNanos();
-        var unused = executor.scheduleWithFixedDelay(this::sweep, period, period, TimeUnit.NANOSECONDS);
+        var unused = executor.scheduleWithFixedDelay(
+                () -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
+    }
+
+    /** Schedules a sweep, unless the previous one is still waiting for the event loops. */
+    private void sweepAfter(Supplier<CompletableFuture<?>> eventLoopsCaughtUp) {
+        if (nextSweep.isDone()) {
+            nextSweep = eventLoopsCaughtUp.get().thenRun(() -> executor.execute(this::sweep));
+        }
     }
 
     /**

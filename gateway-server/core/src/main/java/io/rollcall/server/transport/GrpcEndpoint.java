@@ -11,7 +11,6 @@ import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.identity.CertificateInfo;
 import io.rollcall.server.identity.ClientTrustManager;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,10 +26,6 @@ import java.util.concurrent.TimeUnit;
  * and {@link #close} must not be called concurrently; {@link #prepareCertificate} may be called from another thread.
  */
 public final class GrpcEndpoint implements AutoCloseable {
-    static {
-        TlsDefaults.apply();
-    }
-
     /**
      * The flow control window of a connection, fixed at HTTP/2's initial value (RFC 9113 §6.9.2). By default, gRPC
      * grows the window with the bandwidth, which could cost megabytes per connection.
@@ -79,14 +74,9 @@ public final class GrpcEndpoint implements AutoCloseable {
         ServerCertificate certificate = ServerCertificate.load(
                 settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY), clock.instant());
         this.tls = new ReloadableSslContext(ServerTls.context(certificate, trust, settings), certificate.chainInfo());
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(settings.get(Setting.HOST), settings.get(Setting.PORT)))
+        NettyServerBuilder builder = sockets.serverBuilder(settings.get(Setting.HOST), settings.get(Setting.PORT))
                 .sslContext(tls)
-                .channelFactory(sockets.serverChannelFactory())
-                .bossEventLoopGroup(sockets.acceptor())
-                .workerEventLoopGroup(sockets.eventLoops())
                 .directExecutor()
-                .addTransportFilter(OutOfMemoryGuard.around(sockets.socketLookupFilter()))
                 .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
                 .handshakeTimeout(settings.get(Setting.HANDSHAKE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMetadataSize(settings.get(Setting.MAX_HEADER_SIZE))

@@ -83,11 +83,16 @@ final class HandshakeFailureReporter {
             "fatal alert: unknown_ca", Reason.GATEWAY_UNTRUSTED,
             "fatal alert: bad_certificate", Reason.GATEWAY_UNTRUSTED);
 
+    private final String prefix;
     private final IdentityListener listener;
     private final HandshakeLog log;
 
-    /** @param nanos the monotonic clock in nanoseconds, used to rate-limit logging */
-    HandshakeFailureReporter(IdentityListener listener, LongSupplier nanos) {
+    /**
+     * @param prefix the text that precedes the description of each failure, to identify the port
+     * @param nanos the monotonic clock in nanoseconds, used to rate-limit logging
+     */
+    HandshakeFailureReporter(String prefix, IdentityListener listener, LongSupplier nanos) {
+        this.prefix = prefix;
         this.listener = listener;
         this.log = new HandshakeLog(nanos);
     }
@@ -116,7 +121,9 @@ final class HandshakeFailureReporter {
                 false);
     }
 
-    private void report(HandshakeFailure failure, boolean debugOnly) {
+    private void report(HandshakeFailure described, boolean debugOnly) {
+        HandshakeFailure failure = new HandshakeFailure(
+                described.reason(), described.address(), prefix + described.detail(), described.certificate());
         log.record(failure, debugOnly);
         listener.handshakeFailed(failure);
     }

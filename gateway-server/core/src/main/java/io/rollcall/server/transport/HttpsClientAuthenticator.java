@@ -31,7 +31,7 @@ public final class HttpsClientAuthenticator implements ClientCertificates<Connec
             ClientTrustManager trust, Authenticator authenticator, IdentityListener listener, LongSupplier nanos) {
         this.trust = trust;
         this.authenticator = authenticator;
-        this.failures = new HandshakeFailureReporter(listener, nanos);
+        this.failures = new HandshakeFailureReporter("", listener, nanos);
     }
 
     @Override

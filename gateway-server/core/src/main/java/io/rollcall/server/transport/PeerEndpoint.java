@@ -5,7 +5,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,15 +15,18 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PeerEndpoint implements AutoCloseable {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     private final String host;
     private final int port;
+    private final SocketTracker sockets;
     private final Server server;
 
     /**
      * Creates an endpoint that is not yet listening.
      *
      * @param port the port to listen on, or 0 for any free port
+     * @param sockets tracks the accepted sockets; closing this endpoint also closes the tracker
      * @param connectionFilter the filter that is notified of each connection after its handshake
      * @param interceptors the interceptors for all services, outermost first
      */
@@ -32,15 +34,18 @@ public final class PeerEndpoint implements AutoCloseable {
             String host,
             int port,
             PeerTls tls,
+            SocketTracker sockets,
             ServerTransportFilter connectionFilter,
             List<ServerInterceptor> interceptors,
             List<ServerServiceDefinition> services) {
         this.host = host;
         this.port = port;
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
+        this.sockets = sockets;
+        NettyServerBuilder builder = sockets.serverBuilder(host, port)
                 .sslContext(tls.serverContext())
                 .directExecutor()
                 .addTransportFilter(connectionFilter)
+                .handshakeTimeout(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMessageSize(PeerTls.MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(DeferredParsing::of).toList());
         GrpcServers.intercept(builder, interceptors);
@@ -74,5 +79,6 @@ public final class PeerEndpoint implements AutoCloseable {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
+        sockets.close();
     }
 }

@@ -14,10 +14,11 @@ import java.net.SocketAddress;
 
 /**
  * Reads the client address from the PROXY protocol header (version 1 or 2) that a load balancer sends before the
- * client's first byte. The address is used only for logging; the client's identity comes from its certificate.
+ * client's first byte. The address is used only for logging and for sharing the port fairly; the client's identity
+ * comes from its certificate.
  *
- * <p>Incoming data passes through Netty's PROXY decoder, this handler, the {@link HandshakeObserver} and the TLS
- * handler, in that order. The decoder and this handler are removed from the pipeline once the header has been read.
+ * <p>Incoming data passes through Netty's PROXY decoder, this handler, the {@link HandshakeObserver} and the later
+ * handlers, in that order. The decoder and this handler are removed from the pipeline once the header has been read.
  */
 final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessage> {
     private static final AttributeKey<SocketAddress> CLIENT = AttributeKey.valueOf(ProxyHeaderHandler.class, "client");

@@ -20,6 +20,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * and session resumption is disabled (see {@link TlsDefaults}).
  */
 final class ServerTls {
+    static {
+        TlsDefaults.apply();
+    }
+
     private static final List<String> VERSIONS_NEWEST_FIRST = List.of("1.3", "1.2");
     private static final List<String> CIPHERS = List.of(
             "TLS_AES_128_GCM_SHA256",

@@ -4,108 +4,118 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.KnownLength;
 import io.grpc.ServerTransportFilter;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.AttributeKey;
 import io.rollcall.net.Network;
 import io.rollcall.server.error.ReplyBudget;
-import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.identity.IdentityListener;
 import io.rollcall.server.watchdog.OutOfMemory;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
-import io.rollcall.server.watchdog.Watchdog;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks each accepted socket, so that the gateway can close connections. gRPC lets a
- * server close a call, but not the underlying connection.
+ * Limits and tracks the sockets of one gRPC port, so that the gateway can close connections. gRPC lets a server close a
+ * call, but not the underlying connection.
  *
- * <p>Each accepted socket is recorded here before gRPC sets up TLS and HTTP/2 on it. After the handshake, a gRPC
- * transport filter looks up the connection's socket by its local and remote address.
+ * <p>Each accepted socket is recorded here, and waits as a {@link PendingHandshake} until gRPC sets up TLS and HTTP/2
+ * on it. After the handshake, a gRPC transport filter looks up the connection's socket by its local and remote address.
  *
- * <p>Uses the native epoll transport if it is available. This class is thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class SocketTracker implements AutoCloseable {
     /** How long pending responses may take to flush before the socket is closed forcibly. */
     private static final Duration CLOSE_GRACE_PERIOD = Duration.ofSeconds(1);
+
+    /** The maximum number of open connections on the peer port. Each other gateway needs only one. */
+    static final int MAX_PEER_CONNECTIONS = 128;
 
     private record AddressPair(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     private static final Attributes.Key<Channel> SOCKET = Attributes.Key.create("rollcall-socket");
 
+    private static final AttributeKey<AddressPair> ADDRESSES = AttributeKey.valueOf(SocketTracker.class, "addresses");
+
+    private final String portName;
     private final int maxConnections;
     private final List<Network> loadBalancers;
     private final IdentityListener listener;
     private final HandshakeFailureReporter failures;
+    private final EventLoops eventLoops;
     private final Map<AddressPair, Channel> open = new ConcurrentHashMap<>();
-    private final EventLoopGroup acceptor = newEventLoopGroup(1, "gateway-accept");
+    private final PendingHandshakes pending = new PendingHandshakes();
     private volatile @Nullable ByteBufAllocator allocator;
-    /**
-     * The event loops for accepted connections. One loop per core is enough, because the loops never block. Netty's
-     * default of two per core would be less efficient, because each loop would have less work to do each time it wakes
-     * up.
-     */
-    private final EventLoopGroup eventLoops =
-            newEventLoopGroup(Runtime.getRuntime().availableProcessors(), "gateway-net");
+
+    private SocketTracker(
+            String portName,
+            int maxConnections,
+            List<Network> loadBalancers,
+            IdentityListener listener,
+            HandshakeFailureReporter failures,
+            EventLoops eventLoops) {
+        this.portName = portName;
+        this.maxConnections = maxConnections;
+        this.loadBalancers = loadBalancers;
+        this.listener = listener;
+        this.failures = failures;
+        this.eventLoops = eventLoops;
+    }
 
     /**
-     * @param maxConnections the maximum number of open connections, including those still in the handshake; further
-     *     connections are closed
+     * Creates the tracker of the node port.
+     *
+     * @param maxConnections the maximum number of open connections, including those still in the handshake
      * @param loadBalancers the networks of load balancers, whose connections must begin with a PROXY protocol header
      * @param listener the listener for connections over the limit and for failed handshakes
      * @param nanos the monotonic clock in nanoseconds, used to rate-limit logging
      */
-    public SocketTracker(
+    public static SocketTracker forNodes(
             int maxConnections, List<Network> loadBalancers, IdentityListener listener, LongSupplier nanos) {
-        this.maxConnections = maxConnections;
-        this.loadBalancers = loadBalancers;
-        this.listener = listener;
-        this.failures = new HandshakeFailureReporter(listener, nanos);
+        HandshakeFailureReporter failures = new HandshakeFailureReporter("", listener, nanos);
+        return new SocketTracker(
+                "node port", maxConnections, loadBalancers, listener, failures, new EventLoops("gateway"));
     }
 
-    private static EventLoopGroup newEventLoopGroup(int threads, String name) {
-        IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), io);
+    /**
+     * Creates the tracker of the peer port. That port has its own threads, so that a gateway that is busy with nodes
+     * does not appear hung to the other gateways. The parameters are those of {@link #forNodes}.
+     */
+    public static SocketTracker forPeers(IdentityListener listener, LongSupplier nanos) {
+        HandshakeFailureReporter failures = new HandshakeFailureReporter("peer port: ", listener, nanos);
+        return new SocketTracker(
+                "peer port", MAX_PEER_CONNECTIONS, List.of(), listener, failures, new EventLoops("gateway-peer"));
     }
 
-    EventLoopGroup acceptor() {
-        return acceptor;
-    }
-
-    EventLoopGroup eventLoops() {
+    public EventLoops eventLoops() {
         return eventLoops;
     }
 
-    /** Returns a factory for server channels that track the sockets they accept. */
-    ChannelFactory<ServerChannel> serverChannelFactory() {
-        return () -> {
-            ServerChannel listener =
-                    Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-            listener.pipeline().addFirst(new AcceptHandler());
-            return listener;
-        };
+    /** Returns a builder for a server whose sockets this tracker manages. */
+    NettyServerBuilder serverBuilder(String host, int port) {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
+                .channelFactory(this::newServerChannel)
+                .bossEventLoopGroup(eventLoops.acceptor())
+                .workerEventLoopGroup(eventLoops.workers())
+                .addTransportFilter(OutOfMemoryGuard.around(socketLookupFilter()));
+    }
+
+    private ServerChannel newServerChannel() {
+        ServerChannel channel = eventLoops.newServerChannel();
+        channel.pipeline().addFirst(new AcceptHandler());
+        return channel;
     }
 
     /**
@@ -113,7 +123,7 @@ public final class SocketTracker implements AutoCloseable {
      * {@link #gracefulClose}. If the connection came through a load balancer, the filter also replaces the remote
      * address with the client's address. This filter must run before all other transport filters.
      */
-    ServerTransportFilter socketLookupFilter() {
+    private ServerTransportFilter socketLookupFilter() {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes connection) {
@@ -154,7 +164,7 @@ public final class SocketTracker implements AutoCloseable {
     }
 
     /** Closes the socket directly, bypassing the TLS and HTTP/2 handlers, which would wait for the client. */
-    private static void closeForcibly(Channel channel) {
+    static void closeForcibly(Channel channel) {
         ChannelHandlerContext firstContext = channel.pipeline().firstContext();
         if (channel.isOpen() && firstContext != null) {
             var unused = firstContext.close();
@@ -174,28 +184,11 @@ public final class SocketTracker implements AutoCloseable {
         };
     }
 
-    /**
-     * Registers the event loops with the watchdog, which detects hung threads. Each loop reports that it is alive once
-     * per second.
-     */
-    public void registerWith(Watchdog watchdog) {
-        watch(watchdog, acceptor, "gateway-accept");
-        watch(watchdog, eventLoops, "gateway-net");
-    }
-
-    private static void watch(Watchdog watchdog, EventLoopGroup loops, String name) {
-        for (EventExecutor loop : loops) {
-            ThreadHeartbeat heartbeat = new ThreadHeartbeat(name);
-            watchdog.watch(heartbeat);
-            var unused = loop.scheduleWithFixedDelay(heartbeat::beat, 0, 1, TimeUnit.SECONDS);
-        }
-    }
-
     /** Shuts down the event loops without waiting for them. The server that uses them must be stopped first. */
     @Override
     public void close() {
-        var unusedAcceptor = acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-        var unused = eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        pending.removeAll().forEach(PendingHandshake::abort); // gRPC cannot close the sockets that it has not set up.
+        eventLoops.close();
     }
 
     /** The first handler of a server channel. It receives each accepted socket as a message. */
@@ -203,20 +196,44 @@ public final class SocketTracker implements AutoCloseable {
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
             Channel channel = (Channel) accepted;
-            if (open.size() >= maxConnections) {
+            PendingHandshake handshake = new PendingHandshake(channel, eventLoops.nextWorker(), pending);
+            if (open.size() >= maxConnections && !evictFor(handshake)) {
                 channel.unsafe().closeForcibly(); // close() would fail: the channel has no event loop yet.
-                listener.connectionLimitReached(CallIdentity.address(channel.remoteAddress()));
+                listener.connectionLimitReached(portName, handshake.address());
                 return;
             }
-            AddressPair addresses = new AddressPair(channel.localAddress(), channel.remoteAddress());
-            open.put(addresses, channel);
-            channel.closeFuture().addListener(closed -> open.remove(addresses, channel));
-            channel.pipeline().addFirst(new HandshakeObserver(failures));
+            track(handshake);
+            channel.pipeline().addFirst(new HandshakeObserver(failures), handshake);
             if (isLoadBalancer(channel.remoteAddress())) {
                 ProxyHeaderHandler.install(channel);
             }
             context.fireChannelRead(channel);
             allocator = channel.alloc(); // gRPC has set the allocator by now, and all channels share it.
+        }
+
+        /** Closes an unauthenticated socket of another client in favor of a new one, if that is fair. */
+        private boolean evictFor(PendingHandshake newcomer) {
+            Optional<PendingHandshake> evicted = pending.evictFor(newcomer.client());
+            evicted.ifPresent(handshake -> {
+                untrack(handshake);
+                handshake.abort();
+                listener.connectionLimitReached(portName, handshake.address());
+            });
+            return evicted.isPresent();
+        }
+
+        private void track(PendingHandshake handshake) {
+            Channel channel = handshake.socket();
+            AddressPair addresses = new AddressPair(channel.localAddress(), channel.remoteAddress());
+            channel.attr(ADDRESSES).set(addresses);
+            open.put(addresses, channel);
+            pending.add(handshake);
+            channel.closeFuture().addListener(closed -> untrack(handshake));
+        }
+
+        private void untrack(PendingHandshake handshake) {
+            open.remove(handshake.socket().attr(ADDRESSES).get(), handshake.socket());
+            pending.remove(handshake);
         }
 
         private boolean isLoadBalancer(SocketAddress remote) {

@@ -11,11 +11,18 @@ import io.rollcall.server.identity.grpc.ConnectionIdentifier;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /** Records {@link IdentityListener} events and refused calls as short strings that tests can assert on. Thread-safe. */
 public final class RecordingIdentityListener implements IdentityListener, RefusalListener {
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final List<CallIdentity> identities = new CopyOnWriteArrayList<>();
+    private volatile Consumer<HandshakeFailure> onHandshakeFailed = failure -> {};
+
+    /** Sets an action that runs on the event loop after each failed handshake. */
+    public void onHandshakeFailed(Consumer<HandshakeFailure> action) {
+        onHandshakeFailed = action;
+    }
 
     /** Returns the descriptions of the recorded events, in order. */
     public List<String> events() {
@@ -56,7 +63,8 @@ public final class RecordingIdentityListener implements IdentityListener, Refusa
     }
 
     @Override
-    public void connectionLimitReached(String address) {
+    public void connectionLimitReached(String port, String address) {
+        identities.add(CallIdentity.unknown(address));
         events.add("connection limit reached");
     }
 
@@ -66,6 +74,7 @@ public final class RecordingIdentityListener implements IdentityListener, Refusa
         String certificate =
                 presented == null ? "" : " certificate " + presented.serial() + " of '" + presented.claimedId() + "'";
         events.add("handshake " + failure.reason() + certificate + ": " + failure.detail());
+        onHandshakeFailed.accept(failure);
     }
 
     @Override

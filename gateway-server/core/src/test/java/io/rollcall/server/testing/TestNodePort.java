@@ -67,6 +67,7 @@ public final class TestNodePort implements AutoCloseable {
     public final AtomicInteger openConnections = new AtomicInteger();
 
     public final RecordingIdentityListener listener = new RecordingIdentityListener();
+    public final SocketTracker sockets;
 
     private final Set<String> blocked = ConcurrentHashMap.newKeySet();
     private final TrustPolicies policies =
@@ -106,7 +107,7 @@ public final class TestNodePort implements AutoCloseable {
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
         permissions.requireAll(services);
-        SocketTracker sockets = new SocketTracker(
+        sockets = SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS),
                 config.get(Setting.PROXY_PROTOCOL_FROM),
                 listener,

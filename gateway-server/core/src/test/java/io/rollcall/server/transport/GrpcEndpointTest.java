@@ -55,7 +55,7 @@ class GrpcEndpointTest {
                         .with(Setting.TLS_KEY, key),
                 Duration.ZERO,
                 new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
-                new SocketTracker(100, List.of(), IdentityListener.NOOP, System::nanoTime),
+                SocketTracker.forNodes(100, List.of(), IdentityListener.NOOP, System::nanoTime),
                 new ServerTransportFilter() {},
                 List.of(),
                 List.of(),

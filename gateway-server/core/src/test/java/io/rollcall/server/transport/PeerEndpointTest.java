@@ -30,11 +30,14 @@ import io.rollcall.server.identity.PeerTrust;
 import io.rollcall.server.identity.grpc.ForwardedCallerInterceptor;
 import io.rollcall.server.identity.grpc.PeerInterceptor;
 import io.rollcall.server.testing.EchoService;
+import io.rollcall.server.testing.RecordingIdentityListener;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -54,6 +57,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -72,6 +77,7 @@ class PeerEndpointTest {
     private final Set<String> registeredGateways = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private DevCerts certs;
     private PeerTls tls;
     private PeerEndpoint endpoint;
@@ -94,12 +100,13 @@ class PeerEndpointTest {
                         directory.resolve("crl.pem").toString()));
         PeerTrust trust = new PeerTrust(config, Clock.systemUTC());
         tls = new PeerTls(config, trust, Clock.systemUTC());
-        PeerInterceptor gateways = new PeerInterceptor(trust, registeredGateways::contains);
+        PeerInterceptor gateways = new PeerInterceptor(trust, registeredGateways::contains, listener);
         registeredGateways.add(DEV);
         endpoint = new PeerEndpoint(
                         "localhost",
                         0,
                         tls,
+                        SocketTracker.forPeers(listener, System::nanoTime),
                         gateways,
                         List.of(
                                 new RefusalInterceptor(
@@ -176,6 +183,36 @@ class PeerEndpointTest {
         assertThat(callStatus(channelWith(certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")))))
                 .as("a tenant's CA cannot issue gateway certificates")
                 .isEqualTo(Status.Code.UNAVAILABLE);
+    }
+
+    @Test
+    void refusedHandshakesAndCalls_areReported() throws IOException {
+        callStatus(channelWith(certs.namespace("alpha").node(1).credential()));
+        callStatus(channelWith(certs.serverIssuer().certificate(DevCerts.peer("other"))));
+
+        await().untilAsserted(() -> assertThat(listener.events())
+                .contains(
+                        "handshake CERTIFICATE_PROFILE: peer port: expected spiffe://rollcall.dev/ns/gateway/gateway/<name>",
+                        "rollcall.v1.GatewayService/GetLeader NOT_PERMITTED"));
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "clients connect from the loopback address 127.0.0.2")
+    void i4_idleSockets_areLimited_andDoNotKeepOutAGateway() throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i <= SocketTracker.MAX_PEER_CONNECTIONS; i++) {
+                sockets.add(new Socket("127.0.0.1", endpoint.port(), InetAddress.getByName("127.0.0.2"), 0));
+            }
+            await().until(() -> listener.events().contains("connection limit reached"));
+
+            ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+            assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
     }
 
     @Test

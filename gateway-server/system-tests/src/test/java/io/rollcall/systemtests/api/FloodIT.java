@@ -249,8 +249,9 @@ class FloodIT {
             List<Bystander> nodes = new ArrayList<>();
             List<MemberChannel> attackers = new ArrayList<>();
             try {
+                // These channels connect with their first call, so the flood begins with a burst of handshakes.
                 for (int node = 1; node <= CONNECTIONS; node++) {
-                    attackers.add(connect(gateway, "beta", node).connected());
+                    attackers.add(connect(gateway, "beta", node));
                 }
                 for (int node = 1; node <= 3; node++) {
                     nodes.add(new Bystander(connect(gateway, "alpha", node), node));

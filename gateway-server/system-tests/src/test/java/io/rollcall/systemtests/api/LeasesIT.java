@@ -38,7 +38,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,6 +144,38 @@ class LeasesIT {
             gateway.elapse(TIMEOUT.minus(TICK));
             assertThat(status(node, 1)).isEqualTo("suspected");
             gateway.elapse(TICK.multipliedBy(2));
+            assertThat(status(node, 1)).isEqualTo("failed");
+        }
+    }
+
+    @Test
+    void t4_timeInWhichAnEventLoopIsOverloaded_doesNotCountAgainstLeases(@TempDir Path dir) throws Exception {
+        Duration sweep = Duration.ofMillis(20);
+        try (InProcessGateway gateway = startFrozen(dir, "--node-timeout", "400ms", "--heartbeat-interval", "100ms");
+                MemberChannel node = NodeCalls.node(gateway, 1)) {
+            register(node, 1);
+            long revision = heartbeat(node, 1).getRevision();
+            CompletableFuture<Boolean> overloadEnds = new CompletableFuture<>();
+            CompletableFuture<?> isBlocked = gateway.clock().blockEventLoops(overloadEnds);
+            CompletableFuture<HeartbeatResponse> delayed = CompletableFuture.supplyAsync(() -> heartbeat(node, 1));
+            try {
+                isBlocked.join();
+                // Move the clock in small steps, and leave time for a periodic sweep after each. A large step would
+                // count as a pause even if the sweeper ignored the event loops.
+                AtomicInteger steps = new AtomicInteger();
+                await().pollInterval(sweep.multipliedBy(2)).until(() -> {
+                    gateway.clock().jump(sweep);
+                    return steps.incrementAndGet() == 30;
+                });
+            } finally {
+                overloadEnds.complete(true);
+            }
+
+            assertThat(delayed.join().getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(node, 1).getRevision())
+                    .as("the node was not suspected")
+                    .isEqualTo(revision);
+            gateway.elapse(Duration.ofMillis(500));
             assertThat(status(node, 1)).isEqualTo("failed");
         }
     }

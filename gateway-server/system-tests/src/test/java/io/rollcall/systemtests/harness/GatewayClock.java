@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The wall clock and the monotonic clock of an {@link InProcessGateway}. Both follow the machine's clocks, plus an
@@ -16,6 +17,7 @@ public final class GatewayClock extends Clock implements Ticker {
     private boolean isFrozen;
     private long frozenAt;
     private Duration wallOffset = Duration.ZERO;
+    private volatile Runnable onEventLoop = () -> {};
 
     /**
      * Stops the monotonic clock, so that no lease expires however slowly the test runs. Until the test advances the
@@ -41,9 +43,29 @@ public final class GatewayClock extends Clock implements Ticker {
         wallOffset = wallOffset.plus(time);
     }
 
+    /**
+     * Simulates an overload of the node port. From now on, an event loop that reads this clock blocks until
+     * {@code until} completes. A loop reads the clock for every call.
+     *
+     * @return a future that completes when a loop is blocked
+     */
+    public CompletableFuture<?> blockEventLoops(CompletableFuture<?> until) {
+        CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
+        onEventLoop = () -> {
+            isBlocked.complete(true);
+            until.join();
+        };
+        return isBlocked;
+    }
+
     @Override
-    public synchronized long nanos() {
-        return machineNanos() + addedNanos;
+    public long nanos() {
+        if (Thread.currentThread().getName().startsWith("gateway-net")) {
+            onEventLoop.run();
+        }
+        synchronized (this) {
+            return machineNanos() + addedNanos;
+        }
     }
 
     private long machineNanos() {

@@ -9,6 +9,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.CertificateRefusedException;
 import io.rollcall.server.identity.PeerTrust;
 import java.security.cert.X509Certificate;
@@ -27,9 +29,14 @@ public final class PeerInterceptor extends ServerTransportFilter implements Serv
 
     private final PeerTrust trust;
     private final Predicate<String> isRunning;
+    private final RefusalListener refusals;
 
-    /** @param isRunning tests whether a gateway with the given SPIFFE ID is running */
-    public PeerInterceptor(PeerTrust trust, Predicate<String> isRunning) {
+    /**
+     * @param isRunning tests whether a gateway with the given SPIFFE ID is running
+     * @param refusals the listener for calls that are refused because they do not come from a valid, running gateway
+     */
+    public PeerInterceptor(PeerTrust trust, Predicate<String> isRunning, RefusalListener refusals) {
+        this.refusals = refusals;
         this.trust = trust;
         this.isRunning = isRunning;
     }
@@ -46,8 +53,16 @@ public final class PeerInterceptor extends ServerTransportFilter implements Serv
                             X509Certificate[].class);
             return transport.toBuilder().set(PEER, trust.identify(chain)).build();
         } catch (CertificateRefusedException | SSLPeerUnverifiedException e) {
-            return transport; // Without the attribute that identifies a peer gateway, all calls on this connection are
-            // refused.
+            return transport; // Without the PEER attribute, all calls on this connection are refused.
+        }
+    }
+
+    private void admit(ServerCall<?, ?> call) {
+        try {
+            requireValidPeer(call.getAttributes());
+        } catch (RefusedException e) {
+            refusals.onRefused(call.getAttributes(), call.getMethodDescriptor().getFullMethodName(), e);
+            throw e;
         }
     }
 
@@ -58,20 +73,19 @@ public final class PeerInterceptor extends ServerTransportFilter implements Serv
         }
         peer.requireValid();
         if (!isRunning.test(peer.id())) {
-            throw Refusal.NOT_PERMITTED.because(
-                    "the caller's certificate does not identify a running member of this gateway cluster");
+            throw Refusal.NOT_PERMITTED.because(peer.id() + " is not a running member of this gateway cluster");
         }
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        requireValidPeer(call.getAttributes());
+        admit(call);
         ServerCall.Listener<Q> service = next.startCall(call, headers);
         return new SimpleForwardingServerCallListener<>(service) {
             @Override
             public void onMessage(Q message) {
-                requireValidPeer(call.getAttributes());
+                admit(call);
                 super.onMessage(message);
             }
         };
