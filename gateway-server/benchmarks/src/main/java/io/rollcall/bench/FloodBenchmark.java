@@ -1,25 +1,20 @@
 package io.rollcall.bench;
 
+import static io.rollcall.bench.Bystander.percentile;
+
 import com.google.common.io.Closer;
-import io.grpc.ManagedChannel;
-import io.rollcall.v1.GatewayServiceGrpc;
-import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
-import io.rollcall.v1.HeartbeatRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures the heartbeat latency of one tenant while another tenant floods the gateway with requests. Phases with and
- * without the flood alternate within one run. Heartbeats are scheduled at a fixed rate of 100 per second, regardless of
- * late replies. Each latency is measured from the time at which the heartbeat was scheduled to be sent.
+ * without the flood alternate within one run.
  *
  * <p>A real flood would come from another machine and would not compete with the gateway for CPU time. To approximate
  * such a flood, the flooding process ({@link Flooder}) runs under the scheduler's idle policy (see chrt(1)). That
@@ -34,8 +29,6 @@ final class FloodBenchmark {
      * time.
      */
     private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
-
-    private static final Duration PERIOD = Duration.ofMillis(10);
 
     /**
      * The number of nodes in the flooding tenant's namespace. The number equals the default node quota, so that the
@@ -67,13 +60,11 @@ final class FloodBenchmark {
                 Path dataDir = PrefilledStore.copyAsSchemaV1(filled, scratch);
                 ServerProcess gateway =
                         closer.register(ServerProcess.gateway(build, certs, dataDir, Nodes.LONG_TIMEOUTS));
-                ManagedChannel channel = Channels.open(certs, "quiet", 1, gateway.port());
-                closer.register(channel::shutdownNow);
-                GatewayServiceBlockingStub node = GatewayServiceGrpc.newBlockingStub(channel);
-                var unused = node.registerNode(Nodes.registration(1).build());
+                Bystander node = closer.register(new Bystander(certs, gateway.port()));
+                node.register();
                 runFlood(gateway, node, WARM_UP);
                 measurements.put(build.name(), () -> {
-                    List<Double> quiet = sendHeartbeats(node, MEASUREMENT_TIME);
+                    List<Double> quiet = node.sendHeartbeats(MEASUREMENT_TIME);
                     p50.add(build.name() + QUIET, percentile(quiet, 50));
                     p99.add(build.name() + QUIET, percentile(quiet, 99));
                     FloodResult flooded = runFlood(gateway, node, MEASUREMENT_TIME);
@@ -112,7 +103,7 @@ final class FloodBenchmark {
 
     private record FloodResult(List<Double> millis, double repliesPerSecond) {}
 
-    private FloodResult runFlood(ServerProcess gateway, GatewayServiceBlockingStub node, Duration time)
+    private FloodResult runFlood(ServerProcess gateway, Bystander node, Duration time)
             throws IOException, InterruptedException {
         long seconds = CONNECT_TIME.plus(time).toSeconds();
         Process flooder = new ProcessBuilder(
@@ -129,39 +120,19 @@ final class FloodBenchmark {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = flooder.inputReader()) {
-            sendHeartbeats(node, CONNECT_TIME);
-            List<Double> millis = sendHeartbeats(node, time);
+            node.sendHeartbeats(CONNECT_TIME);
+            List<Double> millis = node.sendHeartbeats(time);
             String replyCount = output.readLine();
             flooder.waitFor();
             if (replyCount == null) {
                 throw new IOException("the process that floods the gateway failed (see its output above)");
             }
+            if (node.hasExpired()) {
+                throw new IOException("a heartbeat was not acknowledged, so the node has lost its lease");
+            }
             return new FloodResult(millis, Double.parseDouble(replyCount) / seconds);
         } finally {
             flooder.destroyForcibly();
         }
-    }
-
-    /** Sends heartbeats for the given time, and returns their sorted latencies in milliseconds. */
-    private static List<Double> sendHeartbeats(GatewayServiceBlockingStub node, Duration time) throws IOException {
-        HeartbeatRequest request =
-                HeartbeatRequest.newBuilder().setNodeId(1).setIncarnation(1).build();
-        List<Double> millis = new ArrayList<>();
-        long start = System.nanoTime();
-        for (long due = start; due - start < time.toNanos(); due += PERIOD.toNanos()) {
-            while (System.nanoTime() - due < 0) {
-                LockSupport.parkNanos(due - System.nanoTime());
-            }
-            if (!node.heartbeat(request).getStatus().equals("acknowledged")) {
-                throw new IOException("a heartbeat was not acknowledged, so the node has lost its lease");
-            }
-            millis.add((System.nanoTime() - due) / 1e6);
-        }
-        millis.sort(null);
-        return millis;
-    }
-
-    private static double percentile(List<Double> sorted, int percent) {
-        return sorted.get((sorted.size() - 1) * percent / 100);
     }
 }

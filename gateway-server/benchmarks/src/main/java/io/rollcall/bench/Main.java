@@ -80,6 +80,7 @@ public final class Main {
             case "memory" -> new MemoryBenchmark(builds, certs, scratch).measure();
             case "failover" -> new FailoverBenchmark(builds.get(0), certs, scratch).measure();
             case "floods" -> new FloodBenchmark(builds, certs, scratch).measure();
+            case "bursts" -> new BurstBenchmark(builds, certs, scratch).measure();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
         };
     }

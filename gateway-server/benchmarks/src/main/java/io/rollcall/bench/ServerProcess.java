@@ -34,13 +34,15 @@ final class ServerProcess implements Closeable {
     /** Matches the names of the JIT compiler threads, which Linux truncates to 15 characters. */
     private static final Pattern COMPILER = Pattern.compile("C[12] CompilerThre");
 
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+
     private final Process process;
-    private final int port;
+    private final List<Integer> ports;
     private final Duration startupTime;
 
-    /** Waits until a server is ready, and returns its port. */
+    /** Waits until a server is ready, and returns its port, followed by the console's port if it has one. */
     private interface Readiness {
-        int await(Process process) throws IOException;
+        List<Integer> await(Process process) throws IOException;
     }
 
     private ServerProcess(List<String> command, Readiness readiness) throws IOException {
@@ -48,7 +50,7 @@ final class ServerProcess implements Closeable {
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        port = readiness.await(process);
+        ports = readiness.await(process);
         startupTime = Duration.ofNanos(System.nanoTime() - start);
     }
 
@@ -108,7 +110,7 @@ final class ServerProcess implements Closeable {
      * @param port the port on which the server accepts connections after starting up
      */
     static ServerProcess of(List<String> command, int port) throws IOException {
-        return new ServerProcess(command, started -> awaitPort(started, port));
+        return new ServerProcess(command, started -> List.of(awaitPort(started, port)));
     }
 
     static int freePort() throws IOException {
@@ -129,19 +131,26 @@ final class ServerProcess implements Closeable {
         throw new IOException("the server did not start (see its output above)");
     }
 
-    private static int awaitReady(Process process, String ready) throws IOException {
+    private static List<Integer> awaitReady(Process process, String ready) throws IOException {
         // Leave the reader open, so that the server can keep writing to its standard output.
         BufferedReader output = process.inputReader();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(ready)) {
-                return Integer.parseInt(line.substring(ready.length()).replaceFirst(",.*", ""));
+                return NUMBER.matcher(line.substring(ready.length()))
+                        .results()
+                        .map(port -> Integer.valueOf(port.group()))
+                        .toList();
             }
         }
         throw new IOException("the server did not start (see its output above)");
     }
 
     int port() {
-        return port;
+        return ports.get(0);
+    }
+
+    int consolePort() {
+        return ports.get(1);
     }
 
     /** Returns how long to warm this server up: the given time for a JVM, and two seconds for a native program. */

@@ -1,0 +1,197 @@
+package io.rollcall.bench;
+
+import com.google.common.io.Closer;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.rollcall.bench.HandshakeBurst.Kind;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how a burst of TLS handshakes ({@link HandshakeBurst}) affects another tenant: its heartbeats, a connection
+ * that it opens during the burst, and the console's port. The node timeout is 6 s.
+ */
+final class BurstBenchmark {
+    private static final List<String> TIMEOUTS = List.of("--node-timeout", "6s", "--heartbeat-interval", "1s");
+
+    /** The time between two requests to the console's port, and between two new connections. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final List<Build> builds;
+    private final Path certs;
+    private final Path scratch;
+    private final Comparison p99 = new Comparison();
+    private final Comparison connection = new Comparison();
+    private final Comparison console = new Comparison();
+    private final Comparison seconds = new Comparison();
+    private final Comparison answered = new Comparison();
+    private final Map<String, Integer> suspicions = new LinkedHashMap<>();
+
+    /** A gateway under test, with the clients of the other tenant. */
+    private record Target(ServerProcess gateway, Bystander node, HttpClient browser, long initialHeapBytes) {}
+
+    BurstBenchmark(List<Build> builds, Path certs, Path scratch) {
+        this.builds = builds;
+        this.certs = certs;
+        this.scratch = scratch;
+    }
+
+    Table measure() throws Exception {
+        Table table = new Table(
+                "Another tenant during a burst of handshakes" + Comparison.TITLE_SUFFIX,
+                "server and burst",
+                "answered",
+                "duration, s",
+                "heartbeat p99, ms",
+                "slowest heartbeat, ms",
+                "ratio (gateway / row)",
+                "slowest new connection, ms",
+                "slowest console or probe, ms",
+                "rounds with a suspected node",
+                "live heap before and after, MiB");
+        for (Kind kind : Kind.values()) {
+            measure(kind, table);
+        }
+        return table;
+    }
+
+    private void measure(Kind kind, Table table) throws Exception {
+        try (Closer closer = Closer.create()) {
+            Map<String, Target> targets = new LinkedHashMap<>();
+            Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
+            for (Build build : builds) {
+                Target target = start(build, closer);
+                targets.put(build.name(), target);
+                measurements.put(build.name(), () -> runBurst(kind, target, label(build.name(), kind)));
+            }
+            Comparison slowest = Comparison.of(measurements);
+            for (Map.Entry<String, Target> target : targets.entrySet()) {
+                String name = target.getKey();
+                String label = label(name, kind);
+                table.row(
+                        label,
+                        Math.round(answered.median(label)),
+                        seconds.median(label),
+                        p99.median(label),
+                        slowest.median(name),
+                        slowest.gatewayRatio(name),
+                        connection.median(label),
+                        console.median(label),
+                        suspicions.getOrDefault(label, 0),
+                        (target.getValue().initialHeapBytes >> 20) + ", "
+                                + (target.getValue().gateway.liveHeapBytes() >> 20));
+            }
+        }
+    }
+
+    private static String label(String build, Kind kind) {
+        return String.format(
+                Locale.ROOT, "%s, %,d %s", build, kind.connections, kind.name().toLowerCase(Locale.ROOT));
+    }
+
+    private Target start(Build build, Closer closer) throws IOException, InterruptedException {
+        ServerProcess gateway = closer.register(
+                ServerProcess.gateway(build, certs, Files.createTempDirectory(scratch, "bursts"), TIMEOUTS));
+        JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(certs.resolve("gateway/ca.pem").toFile())
+                .build();
+        HttpClient browser = HttpClient.newBuilder().sslContext(tls.context()).build();
+        Bystander node = closer.register(new Bystander(certs, gateway.port()));
+        // The first requests load classes, which must not count as delay or as growth of the heap.
+        node.register();
+        requestConsoleAndProbe(gateway, browser);
+        return new Target(gateway, node, browser, gateway.liveHeapBytes());
+    }
+
+    /** Returns the latency of the slowest heartbeat in milliseconds. */
+    private double runBurst(Kind kind, Target target, String label) throws Exception {
+        Process burst = new ProcessBuilder(
+                        ServerProcess.JAVA,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        HandshakeBurst.class.getName(),
+                        certs.toString(),
+                        Integer.toString(target.gateway.port()),
+                        kind.name())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        ExecutorService pollers = Executors.newFixedThreadPool(2);
+        try (BufferedReader output = burst.inputReader()) {
+            target.node.register();
+            long revision = target.node.revision();
+            var unused = output.readLine();
+            long start = System.nanoTime();
+            Future<Double> slowestConnection = pollers.submit(() -> slowest(burst, () -> connect(target)));
+            Future<Double> slowestConsole =
+                    pollers.submit(() -> slowest(burst, () -> requestConsoleAndProbe(target.gateway, target.browser)));
+            List<Double> millis = new ArrayList<>(target.node.sendHeartbeatsWhile(burst::isAlive));
+            seconds.add(label, (System.nanoTime() - start) / 1e9);
+            // All sockets of the burst close when its process exits, which also causes work.
+            millis.addAll(target.node.sendHeartbeats(Duration.ofSeconds(2)));
+            millis.sort(null);
+            if (burst.waitFor() != 0) {
+                throw new IOException("the process that opens the connections failed (see its output above)");
+            }
+            suspicions.merge(label, target.node.revision() == revision ? 0 : 1, Integer::sum);
+            answered.add(label, Double.parseDouble(output.readLine()));
+            connection.add(label, slowestConnection.get());
+            console.add(label, slowestConsole.get());
+            p99.add(label, Bystander.percentile(millis, 99));
+            return Bystander.percentile(millis, 100);
+        } finally {
+            pollers.shutdownNow();
+            burst.destroyForcibly();
+        }
+    }
+
+    private interface Request {
+        void send() throws IOException, InterruptedException;
+    }
+
+    /** Repeats a request until the burst is over, and returns the longest latency in milliseconds. */
+    private static double slowest(Process burst, Request request) throws IOException, InterruptedException {
+        double slowest = 0;
+        do {
+            long start = System.nanoTime();
+            request.send();
+            slowest = Math.max(slowest, (System.nanoTime() - start) / 1e6);
+        } while (!burst.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        return slowest;
+    }
+
+    private void connect(Target target) throws IOException {
+        try (Bystander newcomer = new Bystander(certs, target.gateway.port())) {
+            var unused = newcomer.revision();
+        }
+    }
+
+    private static void requestConsoleAndProbe(ServerProcess gateway, HttpClient browser)
+            throws IOException, InterruptedException {
+        for (String path : List.of("/", "/readyz")) {
+            URI uri = URI.create("https://localhost:" + gateway.consolePort() + path);
+            int status = browser.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
+                    .statusCode();
+            if (status >= 400) {
+                throw new IOException(uri + " returned the status " + status);
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.rollcall.bench;
+
+import io.grpc.ManagedChannel;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
+import io.rollcall.v1.GetLeaderRequest;
+import io.rollcall.v1.HeartbeatRequest;
+import io.rollcall.v1.HeartbeatResponse;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** The only node of the namespace "quiet". It measures how the load of another tenant affects its heartbeats. */
+final class Bystander implements Closeable {
+    private static final Duration PERIOD = Duration.ofMillis(10);
+
+    private final ManagedChannel channel;
+    private final GatewayServiceBlockingStub stub;
+    private long incarnation;
+    private boolean hasExpired;
+
+    Bystander(Path certs, int port) throws IOException {
+        channel = Channels.open(certs, "quiet", 1, port);
+        stub = GatewayServiceGrpc.newBlockingStub(channel);
+    }
+
+    /** Starts a new session. */
+    void register() {
+        var unused = stub.registerNode(
+                Nodes.registration(1).setIncarnation(++incarnation).build());
+        hasExpired = false;
+    }
+
+    /** Returns the namespace's revision, which increases if the node is suspected or expires. */
+    long revision() {
+        return stub.getLeader(GetLeaderRequest.getDefaultInstance()).getRevision();
+    }
+
+    /** Returns whether a heartbeat of the current session was not acknowledged. */
+    boolean hasExpired() {
+        return hasExpired;
+    }
+
+    List<Double> sendHeartbeats(Duration time) {
+        long start = System.nanoTime();
+        return sendHeartbeatsWhile(() -> System.nanoTime() - start < time.toNanos());
+    }
+
+    /**
+     * Sends heartbeats at a fixed rate of 100 per second, regardless of late replies. Returns their sorted latencies in
+     * milliseconds, each measured from the time at which the heartbeat was due.
+     */
+    List<Double> sendHeartbeatsWhile(BooleanSupplier condition) {
+        HeartbeatRequest request = HeartbeatRequest.newBuilder()
+                .setNodeId(1)
+                .setIncarnation(incarnation)
+                .build();
+        List<Double> millis = new ArrayList<>();
+        for (long due = System.nanoTime(); millis.isEmpty() || condition.getAsBoolean(); due += PERIOD.toNanos()) {
+            while (System.nanoTime() - due < 0) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+            HeartbeatResponse reply = stub.heartbeat(request);
+            millis.add((System.nanoTime() - due) / 1e6);
+            hasExpired |= !reply.getStatus().equals("acknowledged");
+        }
+        millis.sort(null);
+        return millis;
+    }
+
+    static double percentile(List<Double> sorted, int percent) {
+        return sorted.get((sorted.size() - 1) * percent / 100);
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}
