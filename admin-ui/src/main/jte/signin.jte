@@ -14,7 +14,7 @@
         <button class="button primary" type="submit">Sign in</button>
     </form>
     @if(model.isOidcEnabled())
-        <a class="button" href="/signin/oidc?next=${model.next()}">Single sign-on</a>
+        <a class="button" href="${model.oidcLink()}">Single sign-on</a>
     @endif
     <p class="small">The first administrator is <code>admin</code>. The initial password is in the file <code>console-admin-password</code> in the gateway's data directory.</p>
 </section>

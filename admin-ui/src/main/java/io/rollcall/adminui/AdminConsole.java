@@ -47,8 +47,10 @@ import io.rollcall.adminui.page.SecurityHeaders;
 import io.rollcall.adminui.security.SecurityPage;
 import io.rollcall.adminui.signin.AccountPage;
 import io.rollcall.adminui.signin.ApiTokenAuthenticator;
+import io.rollcall.adminui.signin.AttemptCookies;
 import io.rollcall.adminui.signin.AuthFilter;
 import io.rollcall.adminui.signin.ConsoleCallers;
+import io.rollcall.adminui.signin.ConsoleOrigin;
 import io.rollcall.adminui.signin.OidcSignInPage;
 import io.rollcall.adminui.signin.PasswordPage;
 import io.rollcall.adminui.signin.ScrapeToken;
@@ -56,6 +58,7 @@ import io.rollcall.adminui.signin.Sessions;
 import io.rollcall.adminui.signin.SignInPage;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -105,6 +108,8 @@ public final class AdminConsole implements AutoCloseable {
      * @param privateKey the unencrypted EC or RSA private key, in PEM format
      * @param dataDir the directory for the files that hold the initial administrator password and the bearer token for
      *     {@code /metrics}
+     * @param externalUrl the origin at which browsers reach the console, without a trailing slash, or empty if browsers
+     *     connect directly
      * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
      * @param isClustered whether the gateway is part of a gateway cluster, which enables the Gateways page
      */
@@ -114,6 +119,7 @@ public final class AdminConsole implements AutoCloseable {
             Path certificateChain,
             Path privateKey,
             Path dataDir,
+            Optional<URI> externalUrl,
             Optional<OidcSettings> oidc,
             boolean isClustered) {
         public Settings {
@@ -124,7 +130,7 @@ public final class AdminConsole implements AutoCloseable {
 
         /** Creates settings for a standalone gateway without an OIDC provider. */
         public Settings(String host, int port, Path certificateChain, Path privateKey, Path dataDir) {
-            this(host, port, certificateChain, privateKey, dataDir, Optional.empty(), false);
+            this(host, port, certificateChain, privateKey, dataDir, Optional.empty(), Optional.empty(), false);
         }
     }
 
@@ -198,6 +204,9 @@ public final class AdminConsole implements AutoCloseable {
         ScrapeToken scrapeToken = ScrapeToken.open(settings.dataDir(), tokens, random);
         Sessions sessions = new Sessions(
                 store, accounts, settings.oidc().map(OidcSettings::version).orElse(""), random, clock);
+        ConsoleOrigin origin = new ConsoleOrigin(settings.externalUrl());
+        Optional<AttemptCookies> attempts =
+                settings.oidc().isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
         ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
         Navigation navigation = new Navigation();
         Pages pages = new Pages(assets, navigation, broadcaster::tick);
@@ -226,6 +235,7 @@ public final class AdminConsole implements AutoCloseable {
                             new ApiTokenAuthenticator(tokens, backend, audit),
                             backend,
                             audit,
+                            origin,
                             pathsWithoutSession())
                     .register(config.routes);
             assets.register(config.routes);
@@ -238,7 +248,8 @@ public final class AdminConsole implements AutoCloseable {
                             settings.oidc().isPresent())
                     .register(config.routes);
             settings.oidc()
-                    .map(oidc -> new OidcSignInPage(oidc, sessions, pages, audit, random))
+                    .map(oidc ->
+                            new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
             new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);

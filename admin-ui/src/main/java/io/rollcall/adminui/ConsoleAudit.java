@@ -17,6 +17,9 @@ public interface ConsoleAudit {
         public void signedIn(String user, String address) {}
 
         @Override
+        public void signedInWithOidc(String user, String displayName, String address) {}
+
+        @Override
         public void signedOut(String user, String address) {}
 
         @Override
@@ -57,7 +60,10 @@ public interface ConsoleAudit {
         TOO_BUSY,
         /** The API token is unknown or has expired. */
         UNKNOWN_TOKEN,
-        /** The OIDC provider did not sign the user in, or its response cannot be trusted. */
+        /**
+         * The OIDC provider did not sign the user in, its response cannot be trusted, or the browser has no matching
+         * sign-in attempt.
+         */
         OIDC_REFUSED,
         /**
          * The user signed in at the OIDC provider, but does not belong to any group that is mapped to a console role.
@@ -72,6 +78,9 @@ public interface ConsoleAudit {
     }
 
     void signedIn(String user, String address);
+
+    /** Also records the user's display name, because the subject in {@code user} is usually an opaque ID. */
+    void signedInWithOidc(String user, String displayName, String address);
 
     void signedOut(String user, String address);
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   SESSION             SHA-256 of the id    ─▶ {"user": "anna", …}
  *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "because": "stolen", …}
  *   QUOTA_CHANGE        alpha/quota-nodes    ─▶ {"value": "500", "by": "anna", …}
+ *   COOKIE_KEY          oidc                 ─▶ {"secret": …}
  * </pre>
  *
  * <p>Records are JSON that the storage engines treat as opaque, so a new kind of record needs no engine change.
@@ -40,7 +41,8 @@ public interface ConsoleStore {
         API_TOKEN_NAME,
         SESSION,
         CERTIFICATE_BLOCK,
-        QUOTA_CHANGE
+        QUOTA_CHANGE,
+        COOKIE_KEY
     }
 
     /**

@@ -12,6 +12,7 @@ import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,18 +50,23 @@ public final class ConsoleFixture implements AutoCloseable {
      */
     ConsoleFixture(Path directory, LiveTimings timings, FakeConsoleStore store, TestClock clock)
             throws IOException, GeneralSecurityException {
-        this(directory, timings, store, clock, Optional.empty());
+        this(directory, timings, store, clock, Optional.empty(), Optional.empty());
     }
 
     ConsoleFixture(
-            Path directory, LiveTimings timings, FakeConsoleStore store, TestClock clock, Optional<OidcSettings> oidc)
+            Path directory,
+            LiveTimings timings,
+            FakeConsoleStore store,
+            TestClock clock,
+            Optional<URI> externalUrl,
+            Optional<OidcSettings> oidc)
             throws IOException, GeneralSecurityException {
         this.clock = clock;
         this.store = store;
         certificates = Certificates.writeTo(directory, "EC");
         data = directory.resolve("data");
         console = AdminConsole.start(
-                new Settings("localhost", 0, certificates.chain(), certificates.key(), data, oidc, true),
+                new Settings("localhost", 0, certificates.chain(), certificates.key(), data, externalUrl, oidc, true),
                 store,
                 backend,
                 audit,
@@ -77,7 +83,12 @@ public final class ConsoleFixture implements AutoCloseable {
             throws IOException, GeneralSecurityException {
         Optional<OidcSettings> settings = Optional.of(oidc.settings(ServerTrust.JVM_DEFAULT, roles));
         return new ConsoleFixture(
-                directory, changesOnlyTimings(200), new FakeConsoleStore(), new TestClock(), settings);
+                directory,
+                changesOnlyTimings(200),
+                new FakeConsoleStore(),
+                new TestClock(),
+                Optional.empty(),
+                settings);
     }
 
     /**

@@ -3,6 +3,9 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.rollcall.adminui.oidc.OidcClient;
 import io.rollcall.adminui.oidc.OidcSettings;
@@ -17,7 +20,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -27,21 +32,28 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tests sign-in through an OIDC provider, including invalid callbacks and ID tokens, which the console must refuse. */
 class OidcSignInTest {
     private static final String ROLES =
             "admins=administrator, developers=operator:alpha, developers=viewer:beta, alpha=viewer:alpha";
 
+    private static final Logger CONSOLE_LOGGER = (Logger) LoggerFactory.getLogger("io.rollcall.adminui");
+
     @TempDir
     private Path directory;
 
     private final FakeConsoleStore store = new FakeConsoleStore();
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private Optional<URI> externalUrl = Optional.empty();
     private FakeOidcProvider provider;
     private ConsoleFixture fixture;
 
     @BeforeEach
     void start() throws Exception {
+        log.start();
+        CONSOLE_LOGGER.addAppender(log);
         provider = new FakeOidcProvider();
         ConsoleFixture.withAdministrator(directory);
         open(ROLES);
@@ -53,7 +65,12 @@ class OidcSignInTest {
 
     private void open(OidcSettings settings) throws Exception {
         fixture = new ConsoleFixture(
-                directory, ConsoleFixture.changesOnlyTimings(10), store, new TestClock(), Optional.of(settings));
+                directory,
+                ConsoleFixture.changesOnlyTimings(10),
+                store,
+                new TestClock(),
+                externalUrl,
+                Optional.of(settings));
         fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
         fixture.backend.putNamespace("beta", 1, List.of(FakeBackend.leader(6)));
         fixture.backend.putNamespace("gamma", 1, List.of(FakeBackend.leader(9)));
@@ -61,6 +78,7 @@ class OidcSignInTest {
 
     @AfterEach
     void stop() {
+        CONSOLE_LOGGER.detachAppender(log);
         fixture.close();
         provider.close();
     }
@@ -72,11 +90,14 @@ class OidcSignInTest {
     private record Callback(String cookie, String path) {}
 
     private Callback authorize(Browser browser) throws IOException, InterruptedException {
-        HttpResponse<String> redirect = browser.get("/signin/oidc?next=/namespaces/alpha");
+        return followToProvider(browser.get("/signin/oidc?next=/namespaces/alpha"));
+    }
+
+    private Callback followToProvider(HttpResponse<String> redirect) throws IOException, InterruptedException {
         assertThat(redirect.statusCode()).isEqualTo(303);
         String cookie = redirect.headers().firstValue("Set-Cookie").orElseThrow();
         assertThat(cookie)
-                .startsWith("__Host-rollcall-oidc=")
+                .startsWith("__Host-rollcall-oidc-")
                 .containsIgnoringCase("; HttpOnly")
                 .containsIgnoringCase("; Secure")
                 .containsIgnoringCase("; SameSite=Lax");
@@ -99,6 +120,19 @@ class OidcSignInTest {
         return browser.get(callback.path(), "Cookie", callback.cookie());
     }
 
+    private List<String> logLines() {
+        synchronized (log) {
+            return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        }
+    }
+
+    /** Signs in without keeping the session, so that the same browser can sign in again. */
+    private int signInStatus(Browser browser) throws IOException, InterruptedException {
+        int status = signIn(browser).statusCode();
+        browser.setCookie("");
+        return status;
+    }
+
     @Test
     void groups_grantTheUnionOfTheirRoles() throws Exception {
         provider.groups = List.of("developers", "unmapped");
@@ -108,12 +142,27 @@ class OidcSignInTest {
         assertThat(response.headers().firstValue("Refresh")).hasValue("0; url=/namespaces/alpha");
 
         assertThat(anna.get("/account").body())
-                .contains("issuer/anna", "operator of alpha; viewer of beta")
+                .contains("oidc/4711", ">anna<", "operator of alpha; viewer of beta")
                 .doesNotContain("Change password", "gamma");
         assertThat(anna.get("/namespaces/gamma").statusCode()).isEqualTo(404);
         assertThat(anna.get("/accounts").statusCode()).isEqualTo(403);
-        assertThat(fixture.audit.entries()).contains("signed in: issuer/anna from 127.0.0.1");
-        assertThat(fixture.newBrowser().get("/signin").body()).contains("/signin/oidc?next=/");
+        assertThat(fixture.audit.entries()).contains("signed in: oidc/4711 (anna) from 127.0.0.1");
+        assertThat(provider.requests).doesNotContain("/userinfo");
+        assertThat(fixture.newBrowser()
+                        .get("/signin?next=%2Fevents%3Fa%3D1%26b%3D2")
+                        .body())
+                .contains("/signin/oidc?next=%2Fevents%3Fa%3D1%26b%3D2");
+    }
+
+    @Test
+    void actions_areAuditedUnderTheSubject_evenIfTheUserIsNamedAdmin() throws Exception {
+        provider.groups = List.of("admins");
+        provider.claims = token -> token.claim("preferred_username", "admin");
+        Browser user = fixture.newBrowser();
+        signIn(user);
+        ConsoleFixture.issue(user, "/tokens", Map.of("token", "job", "days", "1"), "viewer");
+        assertThat(fixture.audit.entries()).last().asString().startsWith("action: oidc/4711 from");
+        assertThat(user.get("/api/v1/tokens").body()).as("the token's creator").contains("\"oidc/4711\"");
     }
 
     @Test
@@ -124,7 +173,12 @@ class OidcSignInTest {
         assertThat(response.statusCode()).isEqualTo(403);
         assertThat(response.body()).contains("None of your groups");
         assertThat(anna.get("/").statusCode()).isEqualTo(303);
-        assertThat(fixture.audit.entries()).last().isEqualTo("sign-in refused: issuer/anna from 127.0.0.1: NO_ROLE");
+        assertThat(fixture.audit.entries()).last().isEqualTo("sign-in refused: oidc/4711 from 127.0.0.1: NO_ROLE");
+        assertThat(logLines())
+                .last()
+                .asString()
+                .endsWith(
+                        "oidc/4711 (\"anna\") has no role: no rule in oidc-roles matches the user's groups: \"unmapped\"");
     }
 
     @Test
@@ -135,22 +189,22 @@ class OidcSignInTest {
         Callback victimCallback = authorize(victim);
 
         assertThat(victim.get(attackerCallback.path()).statusCode()).isEqualTo(400);
-        assertRefused(victim, attackerCallback.path(), victimCallback.cookie());
+        assertRefused(400, victim, attackerCallback.path(), victimCallback.cookie());
         // A callback that combines the attacker's authorization code with the victim's state parameter must be refused,
         // because the code does not match the victim's PKCE verifier.
         String state = victimCallback.path().substring(victimCallback.path().indexOf("state="));
         String code =
                 attackerCallback.path().substring(0, attackerCallback.path().indexOf("state="));
-        assertRefused(victim, code + state, victimCallback.cookie());
+        assertRefused(401, victim, code + state, victimCallback.cookie());
 
         assertThat(victim.get(victimCallback.path(), "Cookie", victimCallback.cookie())
                         .statusCode())
                 .isEqualTo(200);
-        assertRefused(fixture.newBrowser(), victimCallback.path(), victimCallback.cookie());
+        assertRefused(401, fixture.newBrowser(), victimCallback.path(), victimCallback.cookie());
     }
 
-    private void assertRefused(Browser browser, String path, String cookie) {
-        assertThat(browser.get(path, "Cookie", cookie).statusCode()).isEqualTo(401);
+    private void assertRefused(int status, Browser browser, String path, String cookie) {
+        assertThat(browser.get(path, "Cookie", cookie).statusCode()).isEqualTo(status);
         assertThat(browser.cookie()).isEmpty();
         assertThat(fixture.audit.entries()).last().isEqualTo("sign-in refused:  from 127.0.0.1: OIDC_REFUSED");
     }
@@ -162,6 +216,8 @@ class OidcSignInTest {
                 "nonce", token -> token.claim("nonce", "another"),
                 "no nonce", token -> token.claim("nonce", null),
                 "audience", token -> token.audience("another"),
+                "azp", token -> token.claim("azp", "another"),
+                "no azp", token -> token.audience(List.of("rollcall", "another")),
                 "issuer", token -> token.issuer("https://issuer.example"),
                 "expired", token -> token.expirationTime(Date.from(Instant.now().minusSeconds(600))));
         for (Map.Entry<String, UnaryOperator<JWTClaimsSet.Builder>> testCase : invalidClaims.entrySet()) {
@@ -170,9 +226,169 @@ class OidcSignInTest {
                     .as(testCase.getKey())
                     .isEqualTo(401);
         }
-        provider.claims = UnaryOperator.identity();
+        provider.claims =
+                token -> token.audience(List.of("rollcall", "another")).claim("azp", "rollcall");
+        assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(200);
         provider.signingKey = FakeOidcProvider.newKey();
         assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void userInfo_suppliesMissingGroups_onlyForTheSameSubject() throws Exception {
+        Browser anna = fixture.newBrowser();
+        provider.userInfo = Map.of("sub", "4711", "groups", "admins");
+        assertThat(signInStatus(anna)).isEqualTo(200);
+        provider.userInfo = Map.of("sub", "another", "groups", "admins");
+        assertThat(signInStatus(anna)).isEqualTo(401);
+    }
+
+    @Test
+    void clientSecret_isSentInTheWayThatTheProviderAccepts() throws Exception {
+        provider.groups = List.of("admins");
+        provider.expectsSecretInBody = true;
+        provider.advertisedMethods = "\"client_secret_post\", \"client_secret_basic\"";
+        Browser anna = fixture.newBrowser();
+        assertThat(List.of(signInStatus(anna), signInStatus(anna))).containsOnly(200);
+        assertThat(provider.requests)
+                .as("only the first sign-in tries both methods")
+                .filteredOn("/token"::equals)
+                .hasSize(3);
+
+        provider.advertisedMethods = "\"client_secret_post\"";
+        provider.requests.clear();
+        fixture.close();
+        open(ROLES);
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
+        assertThat(provider.requests).containsOnlyOnce("/token");
+    }
+
+    @Test
+    void userWhoCopiesAnotherUsersName_cannotEvictThatUsersSession() throws Exception {
+        provider.groups = List.of("alpha");
+        Browser anna = fixture.newBrowser();
+        signIn(anna);
+        provider.claims = token -> token.subject("auth0|mallory\n");
+        Browser mallory = fixture.newBrowser();
+        for (int i = 0; i < 21; i++) { // More than the limits on sessions per user and on failed sign-ins.
+            assertThat(signInStatus(mallory)).isEqualTo(200);
+        }
+        assertThat(anna.get("/").statusCode()).isEqualTo(200);
+        assertThat(fixture.audit.entries()).last().isEqualTo("signed in: oidc/auth0|mallory%0a (anna) from 127.0.0.1");
+    }
+
+    @Test
+    void forgedOrExpiredCookies_causeNoProviderRequest_andNoLogLine() throws Exception {
+        Browser browser = fixture.newBrowser();
+        Callback callback = authorize(browser);
+        provider.requests.clear();
+        String name = callback.cookie().substring(0, callback.cookie().indexOf('=') + 1);
+        String unsigned = callback.cookie().substring(callback.cookie().indexOf('.') + 1);
+        for (String forged : List.of(name + unsigned, name + "x." + unsigned, callback.cookie() + "x", name + ".")) {
+            assertRefused(400, browser, callback.path(), forged);
+        }
+        fixture.advanceTime(Duration.ofMinutes(10));
+        assertRefused(400, browser, callback.path(), callback.cookie());
+        RawHttpClient raw = new RawHttpClient(fixture.certificates, fixture.console.port());
+        assertThat(raw.request("GET", "/signin/oidc/callback?state=%zz&code=%", "Cookie: " + name + "%")
+                        .status())
+                .isEqualTo(400);
+        assertThat(provider.requests).isEmpty();
+        assertThat(raw.send("GET /signin/oidc HTTP/1.1\r\nHost: a%zz\r\nConnection: close\r\n\r\n")
+                        .status())
+                .isEqualTo(400);
+        assertThat(logLines()).isEmpty();
+    }
+
+    @Test
+    void failuresWithAGenuineCookie_areRateLimited_andTheirInputIsNotLogged() throws Exception {
+        provider.groups = List.of("admins");
+        Browser browser = fixture.newBrowser();
+        Callback callback = authorize(browser);
+        String path = callback.path().replaceFirst("code=[^&]+", "code=INVENTED");
+        assertRefused(401, browser, path + "&error=INVENTED%0A&error_description=INVENTED", callback.cookie());
+        for (int i = 1; i < 25; i++) {
+            assertThat(browser.get(path, "Cookie", callback.cookie()).statusCode())
+                    .isEqualTo(i < 20 ? 401 : 429);
+        }
+        assertThat(provider.requests).filteredOn("/token"::equals).hasSize(19);
+        assertThat(logLines()).hasSize(20).noneMatch(line -> line.contains("INVENTED"));
+
+        fixture.advanceTime(Duration.ofSeconds(1));
+        assertThat(browser.get(callback.path(), "Cookie", callback.cookie()).statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void discoveryRequestsToAFailingProvider_areRateLimited() {
+        provider.failsDiscovery = true;
+        Browser browser = fixture.newBrowser();
+        for (int i = 0; i < 25; i++) {
+            assertThat(browser.get("/signin/oidc").statusCode()).isEqualTo(i < 20 ? 502 : 429);
+        }
+        assertThat(provider.requests).hasSize(20);
+        assertThat(logLines()).hasSize(20);
+    }
+
+    @Test
+    void callback_worksAtAnotherGatewayThatSharesTheStore() throws Exception {
+        provider.groups = List.of("admins");
+        provider.supportsSignOut = false;
+        externalUrl = Optional.of(URI.create("https://console.example"));
+        fixture.close();
+        open(ROLES);
+        Callback callback = followToProvider(fixture.newBrowser().get("/signin/oidc?redirected=true"));
+        fixture.close();
+        open(ROLES);
+        Browser anna = fixture.newBrowser();
+        assertThat(anna.get(callback.path(), "Cookie", callback.cookie()).statusCode())
+                .isEqualTo(200);
+        assertThat(anna.post("/signout", Map.of("csrf", anna.csrf())).headers().firstValue("Location"))
+                .hasValue("/signin");
+    }
+
+    @Test
+    void abandonedAttempts_doNotAccumulateInTheBrowser() throws Exception {
+        Browser browser = fixture.newBrowser();
+        List<String> cookies = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            cookies.add(authorize(browser).cookie());
+            fixture.advanceTime(Duration.ofSeconds(1));
+        }
+        HttpResponse<String> sixth = browser.get("/signin/oidc", "Cookie", String.join("; ", cookies));
+        assertThat(sixth.headers().allValues("Set-Cookie"))
+                .filteredOn(header -> header.contains("Expires=Thu, 01 Jan 1970"))
+                .singleElement()
+                .asString()
+                .startsWith(cookies.get(0).substring(0, cookies.get(0).indexOf('=')) + "=;");
+    }
+
+    @Test
+    void externalUrl_isUsedForRedirectsAndOriginChecks() throws Exception {
+        provider.groups = List.of("admins");
+        externalUrl = Optional.of(URI.create("https://console.example"));
+        fixture.close();
+        open(ROLES);
+        Browser anna = fixture.newBrowser();
+        String start = "/signin/oidc?next=%2Faccount&redirected=true";
+        assertThat(anna.get("/signin/oidc?next=/account").headers().firstValue("Location"))
+                .hasValue("https://console.example" + start);
+        HttpResponse<String> redirect = anna.get(start);
+        assertThat(URI.create(redirect.headers().firstValue("Location").orElseThrow())
+                        .getQuery())
+                .contains("redirect_uri=https://console.example/signin/oidc/callback");
+        Callback callback = followToProvider(redirect);
+        anna.get(callback.path(), "Cookie", callback.cookie());
+
+        Map<String, String> form = Map.of("csrf", anna.csrf());
+        assertThat(anna.post("/signout", form, "Origin", "https://other.example")
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(anna.post("/signout", form, "Origin", "https://console.example")
+                        .body())
+                .contains(
+                        provider.address() + "/sign-out?",
+                        "post_logout_redirect_uri=https%3A%2F%2Fconsole.example%2Fsignin");
+        assertThat(anna.get("/").headers().firstValue("Location")).hasValue("/signin?next=%2F");
     }
 
     @Test
@@ -206,7 +422,7 @@ class OidcSignInTest {
         assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(200);
 
         OidcClient untrustingClient = new OidcClient(provider.settings(ServerTrust.JVM_DEFAULT, ROLES));
-        SignInAttempt attempt = SignInAttempt.begin(new SecureRandom(), "/");
+        SignInAttempt attempt = SignInAttempt.begin(new SecureRandom(), "browser", Instant.now(), "/");
         assertThatThrownBy(() -> untrustingClient.authorizationUri(URI.create("https://localhost"), attempt))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(

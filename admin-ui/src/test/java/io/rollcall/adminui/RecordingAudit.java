@@ -26,6 +26,11 @@ final class RecordingAudit implements ConsoleAudit {
     }
 
     @Override
+    public void signedInWithOidc(String user, String displayName, String address) {
+        signedIn(user + " (" + displayName + ")", address);
+    }
+
+    @Override
     public void signedOut(String user, String address) {
         entries.add("signed out: " + user + " from " + address);
     }

@@ -9,11 +9,12 @@ import java.util.Optional;
 /**
  * The signed-in user for whom a page is rendered.
  *
- * @param user the name shown at the top of the page
+ * @param user the name that identifies the user in the audit log and in stored records
+ * @param displayName the name shown at the top of the page
  * @param csrf the CSRF token that the page's forms submit
  * @param conditions see {@link Actor#conditions}
  */
-public record PageUser(String user, String csrf, List<Change> conditions) {
+public record PageUser(String user, String displayName, String csrf, List<Change> conditions) {
 
     private static final String ATTRIBUTE = "rollcall.user";
 

@@ -149,7 +149,7 @@ public final class Pages {
                 assets,
                 title,
                 active,
-                user.user(),
+                user.displayName(),
                 user.csrf(),
                 events,
                 Viewer.of(ctx).backend().gateway().version());

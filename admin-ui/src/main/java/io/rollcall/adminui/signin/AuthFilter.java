@@ -43,12 +43,11 @@ public final class AuthFilter {
     private static final Set<HandlerType> SAFE_METHODS = Set.of(HandlerType.GET, HandlerType.HEAD);
     private static final Set<String> ONE_TIME_PASSWORD_PATHS = Set.of(SIGN_IN, SIGN_OUT, PasswordPage.PATH);
 
-    private static final int HTTPS_PORT = 443;
-
     private final Sessions sessions;
     private final ApiTokenAuthenticator tokens;
     private final ConsoleBackend gateway;
     private final ConsoleAudit audit;
+    private final ConsoleOrigin origin;
     private final Set<String> exemptPaths;
 
     /** @param exemptPaths the paths that need no session, because they are public or check their own credentials */
@@ -57,11 +56,13 @@ public final class AuthFilter {
             ApiTokenAuthenticator tokens,
             ConsoleBackend gateway,
             ConsoleAudit audit,
+            ConsoleOrigin origin,
             Set<String> exemptPaths) {
         this.sessions = sessions;
         this.tokens = tokens;
         this.gateway = gateway;
         this.audit = audit;
+        this.origin = origin;
         this.exemptPaths = Set.copyOf(exemptPaths);
     }
 
@@ -107,7 +108,8 @@ public final class AuthFilter {
     private void attachSession(Context ctx, Session session) {
         session.attachTo(ctx);
         if (!session.isPasswordDue()) {
-            new PageUser(session.user(), session.csrf(), sessions.conditions(session)).attachTo(ctx);
+            new PageUser(session.user(), session.displayName(), session.csrf(), sessions.conditions(session))
+                    .attachTo(ctx);
             Viewer.of(session.user(), session.access(), gateway, () -> sessions.isValid(session))
                     .attachTo(ctx);
         }
@@ -172,18 +174,12 @@ public final class AuthFilter {
         return accept != null && accept.contains("text/html");
     }
 
-    private static boolean isSameOrigin(Context ctx) {
+    private boolean isSameOrigin(Context ctx) {
         String fetchSite = ctx.header("Sec-Fetch-Site");
         if (fetchSite != null) {
             return fetchSite.equals("same-origin");
         }
-        return ownOrigin(ctx).equals(ctx.header("Origin"));
-    }
-
-    /** Builds the console's origin from the server name and port, because HTTP/2 has no Host header. */
-    static String ownOrigin(Context ctx) {
-        int port = ctx.req().getServerPort();
-        return "https://" + ctx.req().getServerName() + (port == HTTPS_PORT ? "" : ":" + port);
+        return origin.matches(ctx, ctx.header("Origin"));
     }
 
     private static boolean constantTimeEquals(String expected, @Nullable String given) {

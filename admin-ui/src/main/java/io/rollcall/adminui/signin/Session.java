@@ -3,6 +3,8 @@ package io.rollcall.adminui.signin;
 import io.javalin.http.Context;
 import io.rollcall.adminui.limits.Caller;
 import io.rollcall.adminui.viewer.Access;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The session of one signed-in browser. This record is stored as JSON, so renaming a component changes the stored
@@ -14,10 +16,33 @@ import io.rollcall.adminui.viewer.Access;
  *     For an OIDC user, this is the hash of the OIDC settings instead. The session becomes invalid when the account's
  *     version or that hash changes.
  * @param isPasswordDue whether the user must change a one-time password before doing anything else
+ * @param oidc the details of the OIDC sign-in, or null if the user signed in with a password
  */
-public record Session(String id, String user, String csrf, Access access, String version, boolean isPasswordDue) {
+public record Session(
+        String id,
+        String user,
+        String csrf,
+        Access access,
+        String version,
+        boolean isPasswordDue,
+        @Nullable Oidc oidc) {
 
     private static final String ATTRIBUTE = "rollcall.session";
+
+    /**
+     * The details of an OIDC sign-in.
+     *
+     * @param browser the ID that the concurrent sign-in attempts of one browser share
+     * @param signOutUrl the URL that ends the user's session at the provider, or null if the provider has none
+     */
+    public record Oidc(
+            String displayName, String browser, @Nullable String signOutUrl) {
+        /** Omits the sign-out URL, which contains the ID token. */
+        @Override
+        public String toString() {
+            return "Oidc[" + displayName + "]";
+        }
+    }
 
     /** Returns the session that {@link AuthFilter} found for this request. */
     static Session of(Context ctx) {
@@ -31,6 +56,19 @@ public record Session(String id, String user, String csrf, Access access, String
     /** Returns whether the user signs in with a console password instead of through the OIDC provider. */
     boolean hasPassword() {
         return !user.startsWith(Sessions.OIDC_USER_PREFIX);
+    }
+
+    /** Returns the name to show to the user. Only {@link #user} identifies the user. */
+    String displayName() {
+        return oidc == null ? user : oidc.displayName();
+    }
+
+    Optional<String> providerSignOutUrl() {
+        return Optional.ofNullable(oidc).map(Oidc::signOutUrl);
+    }
+
+    boolean isFromBrowser(String browser) {
+        return oidc != null && oidc.browser().equals(browser);
     }
 
     static boolean isPresent(Context ctx) {

@@ -6,8 +6,10 @@ import io.rollcall.adminui.StoredRecords;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.Secrets;
+import io.rollcall.adminui.oidc.OidcUser;
 import io.rollcall.adminui.viewer.Access;
 import java.io.IOException;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions {
 
     /**
-     * The prefix that distinguishes the names of OIDC users from local account names. Prefixed names are stored in
+     * The prefix that distinguishes the subjects of OIDC users from local account names. Prefixed names are stored in
      * sessions and in the audit log.
      */
-    static final String OIDC_USER_PREFIX = "issuer/";
+    static final String OIDC_USER_PREFIX = "oidc/";
 
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(30);
     static final Duration MAX_LIFETIME = Duration.ofHours(12);
@@ -82,17 +84,43 @@ public final class Sessions {
         return begin(
                 account.name(),
                 (id, csrf) -> new Session(
-                        id, account.name(), csrf, account.access(), account.version(), account.hasOneTimePassword()));
+                        id,
+                        account.name(),
+                        csrf,
+                        account.access(),
+                        account.version(),
+                        account.hasOneTimePassword(),
+                        null));
     }
 
     /**
-     * Creates a session for an OIDC user, who has no console account.
+     * Creates a session for an OIDC user, who has no console account. If the user has just signed in from another tab
+     * of the same browser, the new cookie overwrites that tab's cookie. The new session therefore replaces that tab's
+     * session and inherits its CSRF token, so that the forms in both tabs work.
      *
      * @return the value of the session cookie
      */
-    String begin(String user, Access access) {
-        return begin(user, (id, csrf) -> new Session(id, user, csrf, access, oidcVersion, false))
+    synchronized String begin(OidcUser user, Access access, String browser) {
+        String name = nameOf(user);
+        Optional<Session> replaced = sessions.all().stream()
+                .map(StoredSession::session)
+                .filter(session -> session.user().equals(name) && session.isFromBrowser(browser))
+                .findFirst();
+        replaced.ifPresent(this::end);
+        Session.Oidc oidc = new Session.Oidc(
+                user.displayName(),
+                browser,
+                user.signOutUri().map(URI::toString).orElse(null));
+        return begin(
+                        name,
+                        (id, csrf) -> new Session(
+                                id, name, replaced.map(Session::csrf).orElse(csrf), access, oidcVersion, false, oidc))
                 .orElseThrow();
+    }
+
+    /** Returns the name that identifies an OIDC user in sessions, limits and the audit log. */
+    static String nameOf(OidcUser user) {
+        return OIDC_USER_PREFIX + user.subject();
     }
 
     private Optional<String> begin(String user, BiFunction<String, String, Session> factory) {

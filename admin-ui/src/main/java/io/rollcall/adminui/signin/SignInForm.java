@@ -8,4 +8,10 @@ package io.rollcall.adminui.signin;
  * @param refusal the reason why the last attempt was refused, or empty if there is no error
  * @param isOidcEnabled whether users can also sign in through an OIDC provider
  */
-public record SignInForm(String next, String user, String refusal, boolean isOidcEnabled) {}
+public record SignInForm(String next, String user, String refusal, boolean isOidcEnabled) {
+
+    /** Returns the link that starts a sign-in through the OIDC provider. */
+    public String oidcLink() {
+        return NextPage.withNext(OidcSignInPage.PATH, next);
+    }
+}

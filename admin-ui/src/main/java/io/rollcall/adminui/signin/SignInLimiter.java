@@ -141,26 +141,4 @@ final class SignInLimiter {
     }
 
     private record Failures(int count, long blockedUntil) {}
-
-    /** A token bucket that allows an initial burst and then one attempt per interval. */
-    private static final class TokenBucket {
-        private final long size;
-        private final long interval;
-        private long emptyUntil;
-
-        TokenBucket(int attempts, Duration interval, long now) {
-            this.size = attempts * interval.toNanos();
-            this.interval = interval.toNanos();
-            this.emptyUntil = now - size;
-        }
-
-        boolean tryAcquire(long now) {
-            emptyUntil = Math.max(emptyUntil, now - size);
-            if (now - emptyUntil < interval) {
-                return false;
-            }
-            emptyUntil += interval;
-            return true;
-        }
-    }
 }

@@ -132,7 +132,12 @@ public final class SignInPage {
         sessions.end(session);
         audit.signedOut(session.user(), ctx.req().getRemoteAddr());
         SessionCookie.clear(ctx);
-        ctx.redirect(AuthFilter.SIGN_IN, HttpStatus.SEE_OTHER);
+        // Link to the provider instead of redirecting. The user may want to stay signed in to other applications, and
+        // browsers apply the policy "form-action 'self'" to the redirects that follow a form submission.
+        session.providerSignOutUrl()
+                .ifPresentOrElse(
+                        url -> pages.renderPlain(ctx, "Signed out", "signedout.jte", url),
+                        () -> ctx.redirect(AuthFilter.SIGN_IN, HttpStatus.SEE_OTHER));
     }
 
     private void show(Context ctx, SignInForm form) {

@@ -30,6 +30,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -271,9 +272,9 @@ final class ClusterCoordinator implements PeerLinks.Membership, Reloadable, Auto
      * Sets the address at which nodes connect to this gateway, and the URL of this gateway's console. The address and
      * the URL are advertised to the other gateways.
      */
-    void advertiseAddresses(String host, int nodePort, int consolePort) {
+    void advertiseAddresses(String host, int nodePort, int consolePort, Optional<URI> externalUrl) {
         String name = advertisedHost(host);
-        consoleUrl = "https://" + HostPort.text(name, consolePort);
+        consoleUrl = externalUrl.map(URI::toString).orElse("https://" + HostPort.text(name, consolePort));
         nodeAddress = HostPort.text(name, nodePort);
     }
 

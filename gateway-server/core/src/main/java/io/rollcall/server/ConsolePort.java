@@ -16,12 +16,15 @@ import io.rollcall.server.console.RegistryConsole;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.xds.XdsApi;
 import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Serves the web console and the metrics endpoint. The constructor opens the port. */
 final class ConsolePort {
     final ConsoleThreads threads = new ConsoleThreads();
     final AdminConsole console;
+    final Optional<URI> externalUrl;
 
     /** @param actions the registry operations that administrators can run from the console */
     ConsolePort(
@@ -64,6 +67,7 @@ final class ConsolePort {
         // If the configured port is 0 (any free port), this variable is set to the actual port after the console has
         // started.
         AtomicInteger port = new AtomicInteger(config.get(Setting.CONSOLE_PORT));
+        externalUrl = config.get(Setting.CONSOLE_URL);
         RegistryConsole view = new RegistryConsole(
                 parts.registry,
                 views,
@@ -77,7 +81,8 @@ final class ConsolePort {
                 new OverviewConsole(parts.registry, parts.lastHour, nodes.endpoint::certificateExpiry),
                 nodes.metrics::scrape,
                 new RegistryConsole.Addresses(
-                        () -> HostPort.text(host, nodes.endpoint.port()), () -> HostPort.text(host, port.get())),
+                        () -> HostPort.text(host, nodes.endpoint.port()),
+                        () -> externalUrl.map(URI::getAuthority).orElseGet(() -> HostPort.text(host, port.get()))),
                 new RegistryConsole.ProcessHealth(
                         core.serving::isLive, () -> core.serving.isServing() && !core.isIsolated()),
                 core.clock);
@@ -88,6 +93,7 @@ final class ConsolePort {
                         config.get(Setting.TLS_CERTIFICATE),
                         config.get(Setting.TLS_KEY),
                         config.get(Setting.DATA_DIR),
+                        externalUrl,
                         OidcConfigReader.of(config),
                         config.isShared()),
                 core.consoleStore,

@@ -155,7 +155,7 @@ public final class Gateway implements AutoCloseable {
         var unused = core.threads.sweeps.scheduleWithFixedDelay(identity.connections::sweep, 1, 1, TimeUnit.SECONDS);
         periodicTasks().forEach(core.threads::repeat);
         core.cluster.ifPresent(cluster -> {
-            cluster.advertiseAddresses(host, nodes.endpoint.port(), console.console.port());
+            cluster.advertiseAddresses(host, nodes.endpoint.port(), console.console.port(), console.externalUrl);
             closer.register(cluster::leave);
         });
         closer.register(core.serving::markShuttingDown);

@@ -35,6 +35,7 @@ final class OidcConfigReader {
                 trust(issuer.get(), config.get(Setting.OIDC_CA)),
                 config.get(Setting.OIDC_CLIENT_ID),
                 secret.isPresent() ? secret(secret.get()) : "",
+                config.get(Setting.OIDC_SCOPES),
                 config.get(Setting.OIDC_GROUPS_CLAIM),
                 config.get(Setting.OIDC_ROLES)));
     }

@@ -59,6 +59,17 @@ class OidcConfigReaderTest {
     }
 
     @Test
+    void scopes_areSeparatedByCommasOrSpaces() throws IOException {
+        assertThat(issuer("oidc-issuer", ISSUER).orElseThrow().scopes()).containsExactly("profile");
+        assertThat(issuer("oidc-issuer", ISSUER, "oidc-scopes", "email, groups api://a/b")
+                        .orElseThrow()
+                        .scopes())
+                .containsExactly("email", "groups", "api://a/b");
+        assertThatThrownBy(() -> issuer("oidc-issuer", ISSUER, "oidc-scopes", "\"groups\""))
+                .hasMessageContaining("expected scopes");
+    }
+
+    @Test
     void unusableFiles_areNamedInTheError() throws IOException {
         Path missing = dir.resolve("missing.pem");
         assertThatThrownBy(() -> issuer("oidc-issuer", ISSUER, "oidc-ca", missing.toString()))

@@ -28,6 +28,13 @@ final class ConsoleActionAudit implements ConsoleAudit {
     }
 
     @Override
+    public void signedInWithOidc(String user, String displayName, String address) {
+        trail.enqueue(event(Kind.SIGN_IN, user, address)
+                .with("display_name", displayName)
+                .accepted());
+    }
+
+    @Override
     public void signInRefused(String user, String address, RefusalReason reason) {
         if (limiter.tryAcquire(Kind.SIGN_IN, null, reason.name(), REFUSAL_BUDGET)) {
             trail.enqueue(event(Kind.SIGN_IN, user, address).refused(reason.name()));

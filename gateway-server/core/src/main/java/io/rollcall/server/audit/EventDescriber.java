@@ -121,7 +121,11 @@ final class EventDescriber {
             case CERTIFICATE_REFUSED -> "a certificate was refused";
             case TOKEN -> "a token from " + callerName("a caller") + " was accepted";
             case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
-            case SIGN_IN -> isRefused ? "a sign-in was refused" : text("caller") + " signed in";
+            case SIGN_IN ->
+                isRefused
+                        ? "a sign-in was refused"
+                        : text("caller") + " signed in"
+                                + (text("display_name").isEmpty() ? "" : " as " + text("display_name"));
             case SIGN_OUT -> text("caller") + " signed out";
             case CONSOLE_ACTION ->
                 (text("caller") + (isRefused ? " attempted an action that was refused: " : ": ") + text("method") + " "

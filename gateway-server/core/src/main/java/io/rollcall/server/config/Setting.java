@@ -407,6 +407,16 @@ public final class Setting<T> {
             "10m",
             "Time to wait for the response to a keepalive ping before closing the connection.");
 
+    /** The value is empty if browsers connect directly to the console port. */
+    public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
+            "console-url",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
+            "External URL of a console behind a proxy, with the scheme https and without a path. Used for OIDC"
+                    + " redirects, origin checks, and the links and commands that the console shows.",
+            "URL");
+
     /** The value is empty if OIDC sign-in is disabled. */
     public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<>(
             "oidc-issuer",
@@ -432,18 +442,28 @@ public final class Setting<T> {
             "Path to the PEM file with the CA certificates used to verify the OIDC provider. Defaults to the"
                     + " JVM's trust store.");
 
+    public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
+            "oidc-scopes",
+            ReloadMode.AT_START,
+            "profile",
+            (text, directory) -> ConsoleValues.scopes(text),
+            "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
+                    + " groups only for the scope groups.",
+            "LIST");
     public static final Setting<String> OIDC_GROUPS_CLAIM = text(
             "oidc-groups-claim",
             ReloadMode.AT_START,
             "groups",
-            "Name of the ID token claim that lists a user's groups.");
+            "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
+                    + " realm_access.roles.");
     public static final Setting<GroupRoles> OIDC_ROLES = new Setting<>(
             "oidc-roles",
             ReloadMode.AT_START,
             "",
             (text, directory) -> GroupRoles.parse(text),
             "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
-                    + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace.",
+                    + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace. Enclose a group name that contains a"
+                    + " comma in double quotes.",
             "LIST");
 
     /**

@@ -51,10 +51,12 @@ enum SettingGroup {
             Setting.KEEPALIVE_MIN_TIME),
     CONSOLE(
             "Console",
+            Setting.CONSOLE_URL,
             Setting.OIDC_ISSUER,
             Setting.OIDC_CLIENT_ID,
             Setting.OIDC_CLIENT_SECRET,
             Setting.OIDC_CA,
+            Setting.OIDC_SCOPES,
             Setting.OIDC_GROUPS_CLAIM,
             Setting.OIDC_ROLES,
             Setting.HISTORY_MEMORY),

@@ -64,6 +64,14 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     }
 
     @Test
+    void anOidcSignIn_recordsTheSubjectAndTheDisplayName() throws Exception {
+        audit.signedInWithOidc("oidc/4711", "anna", ADDRESS);
+        trail.flush();
+        assertThat(lines()).containsExactly("sign-in console/oidc/4711 192.0.2.7 - accepted -");
+        assertThat(directory.all().get(2).path("display_name").asText()).isEqualTo("anna");
+    }
+
+    @Test
     void anAction_isLoggedBeforeItRuns_andFailsIfTheLogIsUnwritable() throws Exception {
         audit.recordAction("admin", ADDRESS, new UserAction("remove-account", "anna"));
         assertThat(lines()).containsExactly("console-action console/admin 192.0.2.7 remove-account anna accepted -");

@@ -87,6 +87,29 @@ class SettingTest {
     }
 
     @Test
+    void consoleUrl_isNormalizedToAnOrigin() {
+        Path here = Path.of("");
+        assertThat(Setting.CONSOLE_URL
+                        .parse("https://Console.Example:443/", here)
+                        .map(URI::toString))
+                .hasValue("https://console.example");
+        assertThat(Setting.CONSOLE_URL.parse("https://[::1]:8444/", here).map(URI::toString))
+                .hasValue("https://[::1]:8444");
+        for (String wrong : List.of(
+                "console.example",
+                "http://a",
+                "https://a/rollcall",
+                "https://u@a",
+                "https://a?b",
+                "https://a:70000",
+                "https:///")) {
+            assertThatThrownBy(() -> Setting.CONSOLE_URL.parse(wrong, here))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("expected https://HOST");
+        }
+    }
+
+    @Test
     void issuerAndRoles_areChecked_whenTheConfigurationIsRead() {
         Path here = Path.of("");
         for (String safe : List.of("https://login.example/realms/office", "http://127.0.0.1:8180/realms/office")) {

@@ -90,7 +90,8 @@ class ClusterIT {
     @Test
     void oneSignIn_opensTheConsoleOfEveryGateway() throws Exception {
         try (InProcessGateway first = first(dir).start();
-                InProcessGateway standby = second(first, dir).start()) {
+                InProcessGateway standby = second(first, dir, "--console-url", "https://b.example/")
+                        .start()) {
             ConsoleHttp firstConsole = new ConsoleHttp(first);
             assertThat(firstConsole.signIn("admin", first.consolePassword())).isEqualTo(303);
             ConsoleHttp standbyConsole = new ConsoleHttp(standby);
@@ -99,6 +100,9 @@ class ClusterIT {
                             () -> assertThat(standbyConsole.page("/account")).contains("admin"));
             await().untilAsserted(() -> assertThat(standbyConsole.page("/api/v1/gateways"))
                     .contains(first.target(), standby.target(), "\"owned_namespaces\":2", "\"owned_namespaces\":0"));
+            assertThat(standbyConsole.page("/gateways"))
+                    .as("links and commands use the external URL")
+                    .contains("href=\"https://b.example/\"", "https://b.example/api/v1/gateways");
 
             Map<String, String> quota = Map.of("value", "2", "reason", "a test");
             assertThat(firstConsole

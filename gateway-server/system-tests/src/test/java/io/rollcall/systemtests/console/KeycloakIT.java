@@ -25,7 +25,6 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests console sign-in through the login page of a real Keycloak server. Keycloak's certificate is issued by a private
+ * Tests console sign-in and sign-out through the login page of a real Keycloak server. Keycloak's certificate is issued by a private
  * CA.
  */
 @Tag("long")
@@ -55,44 +54,72 @@ class KeycloakIT {
     @TempDir
     private Path dir;
 
+    /**
+     * Each gateway is a different client of Keycloak, and each client receives the user's groups in a different way.
+     * Keycloak shows its login page every time only if the preceding sign-out has ended the user's session there.
+     */
     @Test
-    void aGroupMember_signsInThroughKeycloak_andGetsTheGroupsRole() throws Exception {
+    void aUser_getsARoleFromGroupsRealmRolesOrUserInfo_andSignsOutOfKeycloak() throws Exception {
         int port = freePort();
         String issuer = "https://localhost:" + port + "/realms/office";
         CertificateIssuer office = TenantFiles.newAuthority("office");
         Path ca = Files.writeString(
                 dir.resolve("office-ca.pem"), office.credential().certificatePem());
-        Path secret = Files.writeString(dir.resolve("secret"), SECRET + "\n");
-        try (InProcessGateway gateway = InProcessGateway.start(
-                        dir,
-                        "--oidc-issuer",
-                        issuer,
-                        "--oidc-ca",
-                        ca.toString(),
-                        "--oidc-client-secret",
-                        secret.toString(),
-                        "--oidc-roles",
-                        "developers=operator:alpha");
+        try (InProcessGateway groups = startGateway(issuer, ca, "groups", "groups");
+                InProcessGateway roles = startGateway(issuer, ca, "roles", "realm_access.roles");
+                InProcessGateway userInfo = startGateway(issuer, ca, "userinfo", "groups");
                 ChildProcess keycloak = startKeycloak(
-                        port, office.certificate(CertificateSpec.server("CN=login")), gateway.consoleUrl())) {
+                        port,
+                        office.certificate(CertificateSpec.server("CN=login")),
+                        REALM.formatted(String.join(
+                                ",",
+                                client("groups", groups, ID_TOKEN_GROUPS_MAPPER),
+                                client("roles", roles, REALM_ROLES_MAPPER),
+                                client("userinfo", userInfo, USERINFO_GROUPS_MAPPER))))) {
             try {
                 awaitReady(keycloak, ca, URI.create(issuer + "/.well-known/openid-configuration"));
-                signIn(BROWSER.tab(ColorScheme.LIGHT, 1440), gateway.consoleUrl());
+                Page page = BROWSER.tab(ColorScheme.LIGHT, 1440);
+                signInAndOut(page, groups.consoleUrl(), "operator of alpha");
+                signInAndOut(page, roles.consoleUrl(), "viewer of beta");
+                signInAndOut(page, userInfo.consoleUrl(), "operator of alpha");
             } finally {
-                keycloak.terminate(); // Stop with SIGTERM, which Keycloak's start script forwards to the server.
-                // SIGKILL would stop only the script.
+                // Keycloak's start script forwards SIGTERM to the server. SIGKILL would stop only the script.
+                keycloak.terminate();
             }
         }
     }
 
-    private static void signIn(Page page, String console) {
+    private InProcessGateway startGateway(String issuer, Path ca, String clientId, String claim) throws Exception {
+        Path secret = Files.writeString(dir.resolve("secret"), SECRET + "\n");
+        return InProcessGateway.start(
+                Files.createDirectory(dir.resolve(clientId)),
+                "--oidc-issuer=" + issuer,
+                "--oidc-ca=" + ca,
+                "--oidc-client-id=" + clientId,
+                "--oidc-client-secret=" + secret,
+                "--oidc-groups-claim=" + claim,
+                "--oidc-roles=\"developers, EMEA\"=operator:alpha, auditor=viewer:beta");
+    }
+
+    private static String client(String clientId, InProcessGateway gateway, String mapper) {
+        return CLIENT.formatted(clientId, SECRET, gateway.consoleUrl(), mapper);
+    }
+
+    private static void signInAndOut(Page page, String console, String access) {
         page.navigate(console + "/account");
         page.click("a[href^='/signin/oidc']");
         page.fill("#username", "anna");
         page.fill("#password", "the test user password");
         page.click("#kc-login");
-        page.waitForURL(Pattern.compile("^" + Pattern.quote(console) + "/account$"));
-        assertThat(page.textContent("main")).contains("issuer/anna", "operator of alpha");
+        page.waitForURL(console + "/account");
+        assertThat(page.textContent("main")).contains("oidc/2f0c7a52-8d3e-4b1a-9c64-5e7d1b0a3f98");
+        assertThat(page.getByTestId("access").textContent()).isEqualTo(access);
+        assertThat(page.getByTestId("user").textContent()).isEqualTo("anna");
+
+        page.getByTestId("user").click();
+        page.click("form[action='/signout'] button");
+        page.getByText("Sign out of the provider").click();
+        page.waitForURL(console + "/signin");
     }
 
     private static int freePort() throws IOException {
@@ -105,13 +132,13 @@ class KeycloakIT {
      * Starts Keycloak from a fresh copy of the distribution, because Keycloak stores its realms in its installation
      * directory.
      */
-    private ChildProcess startKeycloak(int port, Credential identity, String console) throws IOException {
+    private ChildProcess startKeycloak(int port, Credential identity, String realmJson) throws IOException {
         Path home = dir.resolve("keycloak");
         try (Stream<Path> versions = Files.list(DISTRIBUTION)) {
             copy(versions.findFirst().orElseThrow(), home);
         }
         Path realm = Files.createDirectories(home.resolve("data/import")).resolve("office.json");
-        Files.writeString(realm, REALM.formatted(SECRET, console));
+        Files.writeString(realm, realmJson);
         Path certificate = Files.writeString(dir.resolve("login-cert.pem"), identity.certificatePem());
         Path key = Files.writeString(dir.resolve("login-key.pem"), identity.keyPem());
         return ChildProcess.command(
@@ -152,15 +179,33 @@ class KeycloakIT {
 
     private static final String REALM = """
             {"realm": "office", "enabled": true, "sslRequired": "none",
-             "groups": [{"name": "developers"}],
-             "users": [{"username": "anna", "enabled": true, "email": "anna@office.example", "emailVerified": true,
-               "firstName": "Anna", "lastName": "Miller", "groups": ["/developers"],
+             "groups": [{"name": "developers, EMEA"}], "roles": {"realm": [{"name": "auditor"}]},
+             "users": [{"id": "2f0c7a52-8d3e-4b1a-9c64-5e7d1b0a3f98", "username": "anna", "enabled": true,
+               "email": "anna@office.example", "emailVerified": true, "firstName": "Anna", "lastName": "Miller",
+               "groups": ["/developers, EMEA"], "realmRoles": ["auditor"],
                "credentials": [{"type": "password", "value": "the test user password"}]}],
-             "clients": [{"clientId": "rollcall", "enabled": true, "publicClient": false, "secret": "%1$s",
-               "standardFlowEnabled": true, "redirectUris": ["%2$s/signin/oidc/callback"],
-               "attributes": {"pkce.code.challenge.method": "S256"},
-               "protocolMappers": [{"name": "groups", "protocol": "openid-connect",
-                 "protocolMapper": "oidc-group-membership-mapper",
-                 "config": {"claim.name": "groups", "full.path": "false", "id.token.claim": "true"}}]}]}
+             "clients": [%s]}
+            """;
+
+    private static final String CLIENT = """
+            {"clientId": "%1$s", "enabled": true, "publicClient": false, "secret": "%2$s",
+             "standardFlowEnabled": true, "redirectUris": ["%3$s/signin/oidc/callback"],
+             "attributes": {"pkce.code.challenge.method": "S256", "post.logout.redirect.uris": "%3$s/signin"},
+             "protocolMappers": [{"name": "for-rollcall", "protocol": "openid-connect", %4$s}]}
+            """;
+
+    private static final String ID_TOKEN_GROUPS_MAPPER = """
+            "protocolMapper": "oidc-group-membership-mapper", "config": {"claim.name": "groups", "full.path": "false",
+             "id.token.claim": "true", "userinfo.token.claim": "false"}
+            """;
+
+    private static final String USERINFO_GROUPS_MAPPER = """
+            "protocolMapper": "oidc-group-membership-mapper", "config": {"claim.name": "groups", "full.path": "false",
+             "id.token.claim": "false", "userinfo.token.claim": "true"}
+            """;
+
+    private static final String REALM_ROLES_MAPPER = """
+            "protocolMapper": "oidc-usermodel-realm-role-mapper",
+            "config": {"claim.name": "realm_access.roles", "multivalued": "true", "id.token.claim": "true"}
             """;
 }

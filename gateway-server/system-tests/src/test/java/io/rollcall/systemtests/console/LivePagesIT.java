@@ -141,22 +141,43 @@ class LivePagesIT extends ChromiumIT {
 
     /**
      * The session cookie is SameSite=Strict, so browsers omit it after a redirect from the OIDC provider's site. Only a
-     * real browser can verify that sign-in works anyway.
+     * real browser can verify that sign-in works anyway, that two tabs do not overwrite each other's cookies, and that
+     * the Content Security Policy allows sign-out at the provider.
      */
     @Test
-    void oidcSignIn_worksAcrossSites() throws Exception {
+    void oidcSignInAndSignOut_workAcrossSites_inTwoTabs() throws Exception {
         fixture.close();
         try (FakeOidcProvider issuer = new FakeOidcProvider()) {
             issuer.groups = List.of("developers");
+            issuer.waitsForClick = true;
             fixture = ConsoleFixture.withOidcProvider(directory, issuer, "developers=operator:orders-raft");
             addTwoNamespaces();
             Page page = BROWSER.tab(ColorScheme.DARK, 375);
             page.navigate(url("/namespaces/orders-raft"));
             check(page, "signin-oidc-375");
             page.getByText("Single sign-on").click();
-            assertThat(page).hasURL(url("/namespaces/orders-raft"));
-            assertThat(page.getByTestId("user")).hasText("issuer/anna");
-            assertThat(page.getByTestId("nav-namespaces")).hasText("1");
+            page.getByText("Continue").waitFor();
+            try (Page second = page.context().newPage()) {
+                second.navigate(url("/account"));
+                second.getByText("Single sign-on").click();
+                second.getByText("Continue").waitFor();
+
+                page.getByText("Continue").click();
+                assertThat(page).hasURL(url("/namespaces/orders-raft"));
+                assertThat(page.getByTestId("user")).hasText("anna");
+                assertThat(page.getByTestId("nav-namespaces")).hasText("1");
+                second.getByText("Continue").click();
+                assertThat(second).hasURL(url("/account"));
+            }
+
+            // This form was rendered before the second sign-in replaced the session cookie.
+            page.getByTestId("user").click();
+            click(page, "Sign out");
+            assertThat(page.getByRole(AriaRole.HEADING)).hasText("Signed out");
+            check(page, "signed-out-375");
+            page.getByText("Sign out of the provider").click();
+            assertThat(page).hasURL(url("/signin"));
+            assertThat(issuer.requests).contains("/sign-out");
             assertThat(BROWSER.errors()).isEmpty();
         }
     }

@@ -1,0 +1,64 @@
+package io.rollcall.adminui.signin;
+
+import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.adminui.StoredRecords;
+import io.rollcall.adminui.accounts.Secrets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Authenticates cookie values with HMAC-SHA256. The key is kept in the {@link ConsoleStore}, so a cookie is valid after
+ * a restart and at every gateway of a gateway cluster. Thread-safe.
+ */
+final class CookieSigner {
+
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String RECORD = "oidc";
+
+    private final StoredRecords<Key> keys;
+
+    /** This record is stored as JSON, so renaming its component changes the stored format. */
+    private record Key(String secret) {
+        @Override
+        public String toString() {
+            return "Key[hidden]";
+        }
+    }
+
+    /** @throws IOException if the store is unreadable or corrupt */
+    CookieSigner(ConsoleStore store, SecureRandom random) throws IOException {
+        this.keys = new StoredRecords<>(store, ConsoleStore.Kind.COOKIE_KEY, Key.class);
+        // This write has no effect if a key exists, or if another gateway stores its key first.
+        keys.replaceBestEffort(RECORD, null, new Key(Secrets.generate(random)), List.of());
+    }
+
+    /** Returns the value that was passed to {@link #sign}, or empty if the signature is missing or wrong. */
+    Optional<String> verify(String signed) {
+        String value = signed.substring(signed.indexOf('.') + 1);
+        return MessageDigest.isEqual(bytes(sign(value)), bytes(signed)) ? Optional.of(value) : Optional.empty();
+    }
+
+    /** Returns the value, preceded by its signature and a dot. */
+    String sign(String value) {
+        Key key = keys.get(RECORD).orElseThrow();
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(bytes(key.secret()), ALGORITHM));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(bytes(value))) + "." + value;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
+        }
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}
