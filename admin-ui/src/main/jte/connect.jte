@@ -31,13 +31,15 @@
         <h2 id="h-steps">Connection progress for node ${model.node()} in ${model.namespace()}</h2>
         <ol class="steps" data-testid="steps">
         @for(var step : model.progress().steps())
-            <li data-state="${Parameters.enumValue(step.state())}"><span class="tick" aria-hidden="true">${step.state() == State.DONE ? "✓" : step.state() == State.FAILED ? "✕" : ""}</span><div><p class="name">${step.name()}<span class="sr">: ${Parameters.enumValue(step.state())}</span></p>@if(!step.detail().isEmpty())<p class="small">${step.detail()}</p>@endif@if(step.refusal().isPresent())<p class="small"><a href="${step.refusal().get().path()}"><code>${step.refusal().get().reason()}</code></a> ${step.refusal().get().message()}</p><p class="small remedy">${step.refusal().get().remedy()}</p>@endif</div></li>
+            <li data-state="${Parameters.enumValue(step.state())}"><span class="tick" aria-hidden="true">${step.state() == State.DONE ? "✓" : step.state() == State.FAILED ? "✕" : ""}</span><div><p class="name">${step.name()}<span class="sr">: ${Parameters.enumValue(step.state())}</span></p>@if(!step.detail().isEmpty())<p class="small">${step.detail()}</p>@endif@if(step.problem().isPresent())@template.part.problem(problem = step.problem().get(), now = model.now())@endif</div></li>
         @endfor
         </ol>
         @if(model.progress().isConnected())
             <p><a href="/namespaces/${model.namespace()}/nodes/${model.node()}">Node ${model.node()} is connected</a></p>
+        @elseif(model.progress().hasFailed())
+            <p class="small">This list updates automatically.</p>
         @else
-            <p class="small">This list updates automatically. If no step completes, either the node cannot reach <code>${model.gateway().address()}</code> or the node does not trust the gateway's certificate. To find out which, run <code>scripts/rollcall doctor</code> (the API menu on this page has the full command). If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page.</p>
+            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, run <code>scripts/rollcall doctor</code> (the API menu on this page has the full command). If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces.</p>
         @endif
     </section>
 </div>

@@ -13,6 +13,12 @@
 </div>
 @if(report.isPresent())@template.part.action(href = "/namespaces/" + model.namespace() + "/nodes/" + model.id() + "/remove", name = "Remove node…", isAllowed = model.mayRemove(), namespace = model.namespace())@endif
 </div>
+@if(model.problem().isPresent())
+<section class="card" aria-labelledby="h-problem">
+    <h2 id="h-problem">Problem</h2>
+    @template.part.problem(problem = model.problem().get(), now = model.now())
+</section>
+@endif
 @if(report.isPresent())
 !{var details = report.get();}
 !{var node = details.node();}
@@ -84,7 +90,7 @@
     @template.part.blocks(blocks = model.blocks(), access = model.access())
 </section>
 @endif
-@if(model.refusal().isPresent())
+@if(model.refusal().isPresent() && model.problem().isEmpty())
 !{var refused = model.refusal().get();}
 <section class="card" aria-labelledby="h-refusal" data-testid="refusal">
     <h2 id="h-refusal">Last refusal</h2>

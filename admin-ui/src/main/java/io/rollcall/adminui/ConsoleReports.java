@@ -183,9 +183,16 @@ public interface ConsoleReports {
      * @param connection the node's newest open connection
      * @param registeredAt the time of registration, or empty if the node is not registered or its lease has expired
      * @param lastHeartbeatAt the time of the last heartbeat since registration
+     * @param node the node, or empty if it is not in the registry
      */
     record JoinReport(
-            Optional<ConnectionView> connection, Optional<Instant> registeredAt, Optional<Instant> lastHeartbeatAt) {}
+            Optional<ConnectionView> connection,
+            Optional<Instant> registeredAt,
+            Optional<Instant> lastHeartbeatAt,
+            Optional<ConsoleBackend.NodeView> node) {
+        public static final JoinReport EMPTY =
+                new JoinReport(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
 
     /**
      * The validity period of a gateway certificate or of a namespace's CA certificate.
@@ -293,6 +300,8 @@ public interface ConsoleReports {
      * @param certificate the serial number of the caller's certificate in hex, or empty if there is none
      * @param method the name of the call or action, or empty if there is none
      * @param reason the machine-readable error reason of a refusal, or empty if nothing was refused
+     * @param cause the specific cause of a refusal if its reason has several causes, such as {@code
+     *     CERTIFICATE_BLOCKED} for {@code CREDENTIAL_REVOKED}; otherwise equal to {@code reason}
      * @param message human-readable details
      * @param remedy how to fix the cause of a refusal, or empty if there is no advice
      * @param node the id of the node that the event concerns, if any
@@ -310,6 +319,7 @@ public interface ConsoleReports {
             String certificate,
             String method,
             String reason,
+            String cause,
             String message,
             String remedy,
             OptionalInt node) {
@@ -336,6 +346,7 @@ public interface ConsoleReports {
                     certificate,
                     method,
                     reason,
+                    cause,
                     message,
                     remedy,
                     node);
@@ -351,7 +362,16 @@ public interface ConsoleReports {
          * forged.
          */
         public boolean isCallerUnverified() {
-            return kind == EventKind.REFUSAL && namespace.isEmpty() && !caller.isEmpty();
+            boolean isFailedHandshake = reason.startsWith("CERTIFICATE_") && !reason.equals("CERTIFICATE_REQUIRED");
+            return kind == EventKind.REFUSAL && (namespace.isEmpty() || isFailedHandshake) && !caller.isEmpty();
+        }
+
+        public boolean isCertificateRefusal() {
+            return cause.startsWith("CERTIFICATE_") || cause.equals("NAMESPACE_UNKNOWN");
+        }
+
+        public boolean isTokenRefusal() {
+            return cause.startsWith("TOKEN_") || cause.equals("KEYS_UNAVAILABLE");
         }
     }
 

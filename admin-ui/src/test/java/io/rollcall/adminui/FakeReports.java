@@ -24,7 +24,7 @@ public final class FakeReports implements ConsoleReports {
     volatile List<String> unownedNamespaces = List.of();
     volatile long lag = 3;
     volatile XdsReport xdsReport = XdsReport.EMPTY;
-    volatile JoinReport joining = new JoinReport(Optional.empty(), Optional.empty(), Optional.empty());
+    volatile JoinReport joining = JoinReport.EMPTY;
     private final Function<String, List<NodeView>> nodes;
 
     private final FakeAdmission admission;
@@ -96,7 +96,11 @@ public final class FakeReports implements ConsoleReports {
 
     @Override
     public JoinReport joinReport(String namespace, int id) {
-        return joining;
+        return new JoinReport(
+                joining.connection(),
+                joining.registeredAt(),
+                joining.lastHeartbeatAt(),
+                nodes.apply(namespace).stream().filter(node -> node.id() == id).findFirst());
     }
 
     @Override

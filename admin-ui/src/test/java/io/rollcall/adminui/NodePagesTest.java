@@ -334,11 +334,39 @@ class NodePagesTest extends ConsoleTest {
                 .isEqualTo("TOKEN_EXPIRED");
 
         fixture.backend.reports().joining = new JoinReport(
-                Optional.of(FakeReports.connection("alpha", 9)), Optional.of(Instant.now()), Optional.empty());
+                Optional.of(FakeReports.connection("alpha", 9)),
+                Optional.of(Instant.now()),
+                Optional.empty(),
+                Optional.empty());
+        fixture.backend.join("alpha", FakeBackend.node(9, NodeState.ACTIVE, Duration.ZERO, Map.of()));
         assertThat(states(path)).containsExactly("done", "done", "done", "done", "waiting");
         assertThat(browser.get("/connect?namespace=beta").statusCode()).isEqualTo(404);
         assertThat(browser.get("/api/v1/namespaces/beta/nodes/9/joining").statusCode())
                 .isEqualTo(404);
+    }
+
+    @Test
+    void aNodeThatStoppedSendingHeartbeats_isNotConnected() {
+        fixture.backend.putNamespace(
+                "alpha", 7, List.of(FakeBackend.node(9, NodeState.SUSPECTED, Duration.ofSeconds(9), Map.of())));
+        Optional<Instant> earlier = Optional.of(Instant.now().minusSeconds(9));
+        fixture.backend.reports().joining = new JoinReport(Optional.empty(), earlier, earlier, Optional.empty());
+        fixture.backend
+                .reports()
+                .recordedEvents
+                .add(SampleEvents.refusal(5, "alpha", 600, "node/9", "TOKEN_EXPIRED", "long ago"));
+
+        assertThat(browser.get("/connect?namespace=alpha&node=9").body())
+                .contains("stopped sending heartbeats")
+                .doesNotContain("is connected", "TOKEN_EXPIRED");
+    }
+
+    @Test
+    void securityPage_showsATenantItsOwnRefusals() throws IOException {
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
+        assertThat(fixture.signedIn("anna", "viewer", "alpha").get("/security").body())
+                .contains("remedy for TOKEN_EXPIRED")
+                .doesNotContain("No refusals", "CERTIFICATE_UNTRUSTED");
     }
 
     @Test

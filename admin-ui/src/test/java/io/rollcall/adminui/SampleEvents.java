@@ -49,6 +49,7 @@ public final class SampleEvents {
                         "",
                         "",
                         "CONFIGURATION_INVALID",
+                        "CONFIGURATION_INVALID",
                         "server key: /etc/gateway/key.pem does not belong to the certificate",
                         "provide a matching certificate and key",
                         OptionalInt.empty()),
@@ -62,6 +63,7 @@ public final class SampleEvents {
                         List.of("console/admin signed in"),
                         "console/admin",
                         "10.4.7.2:40022",
+                        "",
                         "",
                         "",
                         "",
@@ -105,6 +107,7 @@ public final class SampleEvents {
                 "",
                 "",
                 "",
+                "",
                 OptionalInt.of(node));
     }
 
@@ -130,6 +133,7 @@ public final class SampleEvents {
                 "203.0.113.7:51820",
                 "77aa01",
                 namespace.isEmpty() ? "" : "RegisterNode",
+                reason,
                 reason,
                 message,
                 "remedy for " + reason,

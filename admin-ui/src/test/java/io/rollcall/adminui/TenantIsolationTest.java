@@ -87,6 +87,7 @@ class TenantIsolationTest extends ConsoleTest {
                         "",
                         "",
                         "",
+                        "",
                         OptionalInt.empty()));
         globalAdmin = fixture.signedIn();
         tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");

@@ -63,6 +63,7 @@ public final class EventApi {
             String serial,
             String method,
             String reason,
+            String cause,
             String message,
             String remedy,
             @Nullable Integer node) {
@@ -79,6 +80,7 @@ public final class EventApi {
                     event.certificate(),
                     event.method(),
                     event.reason(),
+                    event.cause(),
                     event.message(),
                     event.remedy(),
                     event.node().isEmpty() ? null : event.node().getAsInt());

@@ -5,6 +5,7 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.connect.JoinProgress;
 import io.rollcall.adminui.connect.JoinStep;
 import io.rollcall.adminui.nodes.NodePage;
+import io.rollcall.adminui.nodes.NodeProblem;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
@@ -40,16 +41,21 @@ public final class JoinApi {
 
     /**
      * @param state {@code waiting}, {@code done} or {@code failed}
-     * @param refusal the audit event in which the gateway refused the node at this step, or null if the step has not
-     *     failed
+     * @param detail what the gateway observed or, for a failed step, the cause
+     * @param remedy how to fix a failed step, or empty if the step has not failed
+     * @param refusal the audit event that recorded the cause of a failed step, or null if there is none
      */
-    record Step(String name, String state, String detail, EventApi.@Nullable Event refusal) {
+    record Step(String name, String state, String detail, String remedy, EventApi.@Nullable Event refusal) {
         static Step of(JoinStep step) {
             return new Step(
                     step.name(),
                     NamespaceJson.lowerCaseName(step.state()),
-                    step.detail(),
-                    step.refusal().map(EventApi.Event::of).orElse(null));
+                    step.problem().map(NodeProblem::summary).orElse(step.detail()),
+                    step.problem().map(NodeProblem::remedy).orElse(""),
+                    step.problem()
+                            .flatMap(NodeProblem::event)
+                            .map(EventApi.Event::of)
+                            .orElse(null));
         }
     }
 }

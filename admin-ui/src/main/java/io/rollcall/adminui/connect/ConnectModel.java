@@ -4,6 +4,7 @@ import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.QueryString;
 import io.rollcall.adminui.page.ShellCommand;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
@@ -14,7 +15,8 @@ import java.util.Locale;
  * @param progress how far the selected node has progressed in joining. If the user cannot access any namespace,
  *     {@code progress.namespace()} is an empty string.
  */
-public record ConnectModel(List<String> namespaces, JoinProgress progress, Language language, GatewayView gateway) {
+public record ConnectModel(
+        List<String> namespaces, JoinProgress progress, Language language, GatewayView gateway, Instant now) {
 
     public String namespace() {
         return progress.namespace();

@@ -45,7 +45,7 @@ public final class ConnectPage {
                                 node,
                                 clock.instant())
                         .orElseThrow(() -> new NotFoundResponse("Namespace not found."));
-        ConnectModel model = new ConnectModel(namespaces, progress, language, backend.gateway());
+        ConnectModel model = new ConnectModel(namespaces, progress, language, backend.gateway(), clock.instant());
         return new View(
                 "Connect a node",
                 "connect",

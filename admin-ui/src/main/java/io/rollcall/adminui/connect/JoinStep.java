@@ -1,8 +1,11 @@
 package io.rollcall.adminui.connect;
 
 import io.rollcall.adminui.ConsoleReports.ConnectionView;
-import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.JoinReport;
+import io.rollcall.adminui.ConsoleReports.TokenView;
+import io.rollcall.adminui.nodes.NodeDiagnosis;
+import io.rollcall.adminui.nodes.NodeProblem;
+import io.rollcall.adminui.nodes.NodeProblem.Stage;
 import io.rollcall.adminui.page.Formats;
 import java.util.List;
 import java.util.Optional;
@@ -11,10 +14,9 @@ import java.util.Optional;
  * One step in connecting a new node, such as completing the TLS handshake or registering.
  *
  * @param detail what the gateway observed in this step, such as the node's address, or empty if the step is not done
- * @param refusal the audit event in which the gateway refused the node at this step, if any
+ * @param problem the reason why this step fails, if it does
  */
-public record JoinStep(String name, State state, String detail, Optional<GatewayEvent> refusal) {
-
+public record JoinStep(String name, State state, String detail, Optional<NodeProblem> problem) {
     public enum State {
         WAITING,
         DONE,
@@ -22,49 +24,49 @@ public record JoinStep(String name, State state, String detail, Optional<Gateway
     }
 
     /**
-     * Returns the steps in order. A completed step implies that the earlier steps are complete. For example, a
-     * registered node has passed the certificate step even if its connection has since closed.
+     * Returns the steps in order. If the node has a problem, the steps before the failing step are done, and the later
+     * steps are waiting, even if the node is still registered. Otherwise, a completed step implies that the earlier
+     * steps are complete. For example, a registered node has passed the certificate step even if it is disconnected.
      */
-    static List<JoinStep> of(JoinReport report, Optional<GatewayEvent> refusal) {
+    static List<JoinStep> of(NodeDiagnosis diagnosis) {
+        JoinReport report = diagnosis.report();
+        Optional<NodeProblem> problem = diagnosis.problem();
         Optional<ConnectionView> connection = report.connection();
+        Optional<TokenView> token = connection.flatMap(ConnectionView::token);
         boolean isRegistered = report.registeredAt().isPresent();
-        boolean hasToken =
-                isRegistered || connection.flatMap(ConnectionView::token).isPresent();
-        boolean hasCertificate = hasToken || connection.isPresent();
-        Optional<GatewayEvent> lastRefusal = isRegistered ? Optional.empty() : refusal;
-        Optional<GatewayEvent> certificateRefusal =
-                lastRefusal.filter(event -> event.namespace().isEmpty());
-        Optional<GatewayEvent> tokenRefusal =
-                lastRefusal.filter(event -> event.reason().startsWith("TOKEN_"));
-        Optional<GatewayEvent> callRefusal =
-                lastRefusal.filter(event -> certificateRefusal.isEmpty() && tokenRefusal.isEmpty());
+        boolean hasCertificate = isRegistered || connection.isPresent();
         return List.of(
+                step(Stage.CONNECTION, "TCP and TLS", hasCertificate, connection.map(ConnectionView::address), problem),
                 step(
-                        "TCP and TLS",
-                        hasCertificate || lastRefusal.isPresent(),
-                        connection.map(ConnectionView::address).or(() -> lastRefusal.map(GatewayEvent::address)),
-                        Optional.empty()),
-                step(
+                        Stage.CERTIFICATE,
                         "Certificate",
-                        hasCertificate || tokenRefusal.isPresent() || callRefusal.isPresent(),
+                        hasCertificate,
                         connection.map(open -> "Expires "
                                 + Formats.timestamp(open.certificate().expiresAt())),
-                        certificateRefusal),
+                        problem),
+                step(Stage.TOKEN, "Token", isRegistered || token.isPresent(), token.map(TokenView::id), problem),
                 step(
-                        "Token",
-                        hasToken,
-                        connection.flatMap(ConnectionView::token).map(token -> token.id()),
-                        tokenRefusal),
-                step("Registered", isRegistered, report.registeredAt().map(Formats::timestamp), callRefusal),
+                        Stage.REGISTRATION,
+                        "Registered",
+                        isRegistered,
+                        report.registeredAt().map(Formats::timestamp),
+                        problem),
                 step(
-                        "First heartbeat",
+                        Stage.HEARTBEAT,
+                        "Heartbeats",
                         report.lastHeartbeatAt().isPresent(),
                         report.lastHeartbeatAt().map(latest -> "Last received " + Formats.timestamp(latest)),
-                        Optional.empty()));
+                        problem));
     }
 
-    private static JoinStep step(String name, boolean isDone, Optional<String> detail, Optional<GatewayEvent> refusal) {
-        State state = isDone ? State.DONE : refusal.isPresent() ? State.FAILED : State.WAITING;
-        return new JoinStep(name, state, isDone ? detail.orElse("") : "", isDone ? Optional.empty() : refusal);
+    private static JoinStep step(
+            Stage stage, String name, boolean isObserved, Optional<String> detail, Optional<NodeProblem> problem) {
+        if (problem.isPresent() && problem.get().stage() == stage) {
+            return new JoinStep(name, State.FAILED, "", problem);
+        }
+        boolean isDone =
+                problem.map(found -> stage.compareTo(found.stage()) < 0).orElse(isObserved);
+        return new JoinStep(
+                name, isDone ? State.DONE : State.WAITING, isDone ? detail.orElse("") : "", Optional.empty());
     }
 }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * The model of a node's page.
  *
  * @param report the node's details, or empty if the node appears in events but is not in the registry
+ * @param problem the reason why the node is not working, if any
  * @param refusal the most recent event in which the gateway refused the node
  * @param events the node's events, newest first
  * @param mayRemove whether the signed-in user may remove the node
@@ -35,6 +36,7 @@ public record NodeModel(
         int id,
         long revision,
         Optional<NodeReport> report,
+        Optional<NodeProblem> problem,
         Optional<GatewayEvent> refusal,
         List<GatewayEvent> events,
         boolean mayRemove,
@@ -82,7 +84,7 @@ public record NodeModel(
                         + " after its last heartbeat. If a heartbeat arrives first, the node becomes active again.";
             case FAILED ->
                 "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it."
-                        + " Unless you restart the node, it will be removed automatically.";
+                        + " Unless it registers again, it will be removed automatically.";
         };
     }
 

@@ -66,6 +66,7 @@ public final class NodePage {
                 id,
                 report.map(NodeReport::namespaceRevision).orElse(0L),
                 report,
+                new NodeDiagnosis(backend, namespace, id, clock.instant()).problem(),
                 backend.reports().events(nodeEvents.ofKind(EventKind.REFUSAL)).events().stream()
                         .findFirst(),
                 events,

@@ -9,4 +9,13 @@ import java.util.List;
  *
  * @param latest the latest refusal for each caller and IP address, newest first
  */
-public record RefusedCallers(RefusalCount reason, List<GatewayEvent> latest) {}
+public record RefusedCallers(RefusalCount reason, List<GatewayEvent> latest) {
+    /**
+     * Returns the remedies for the callers' specific causes, or the reason's general remedy if there are no callers.
+     */
+    public List<String> remedies() {
+        return latest.isEmpty()
+                ? List.of(reason.remedy())
+                : latest.stream().map(GatewayEvent::remedy).distinct().toList();
+    }
+}

@@ -2,9 +2,12 @@ package io.rollcall.adminui.viewer;
 
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.EventQuery;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Wraps {@link ConsoleReports} so that it returns reports only for the namespaces that the user may see. */
 final class PermittedReports implements ConsoleReports {
@@ -28,9 +31,7 @@ final class PermittedReports implements ConsoleReports {
 
     @Override
     public JoinReport joinReport(String namespace, int id) {
-        return access.canView(namespace)
-                ? gateway.joinReport(namespace, id)
-                : new JoinReport(Optional.empty(), Optional.empty(), Optional.empty());
+        return access.canView(namespace) ? gateway.joinReport(namespace, id) : JoinReport.EMPTY;
     }
 
     /**
@@ -101,11 +102,22 @@ final class PermittedReports implements ConsoleReports {
     }
 
     /**
-     * The refusal counts are totals over all namespaces, so the list is empty unless the user has access to all
-     * namespaces.
+     * The gateway's counters cover all namespaces. For a user without access to all of them, this method counts
+     * the recent events of the user's namespaces instead.
      */
     @Override
     public List<RefusalCount> refusals() {
-        return access.canViewAll() ? gateway.refusals() : List.of();
+        if (access.canViewAll()) {
+            return gateway.refusals();
+        }
+        return events(EventQuery.newest(Integer.MAX_VALUE).ofKind(EventKind.REFUSAL)).events().stream()
+                .filter(event -> !event.reason().isEmpty())
+                .collect(Collectors.groupingBy(GatewayEvent::reason, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(same -> new RefusalCount(
+                        same.get(0).reason(), same.size(), same.get(0).remedy()))
+                .sorted(Comparator.comparing(RefusalCount::count).reversed())
+                .toList();
     }
 }

@@ -96,10 +96,8 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     public void disconnected(CallIdentity identity, RefusedException cause) {
         String reason = cause.refusal().name();
         if (limiter.tryAcquire(Kind.DISCONNECTED, identity.namespace(), reason, CONNECTION_BUDGET)) {
-            trail.enqueue(CallIdentityFields.add(
-                            AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace()), identity)
-                    .refused(reason)
-                    .with("message", String.valueOf(cause.getMessage())));
+            AuditEvent event = AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace());
+            trail.enqueue(withRefusal(CallIdentityFields.add(event, identity), cause));
         }
     }
 
@@ -176,11 +174,15 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         }
         if (limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET)) {
             CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
-            trail.enqueue(CallIdentityFields.add(
-                            AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace()), identity)
-                    .with("method", method)
-                    .refused(reason.name())
-                    .with("message", String.valueOf(refusal.getMessage())));
+            AuditEvent event = AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace());
+            trail.enqueue(withRefusal(CallIdentityFields.add(event, identity).with("method", method), refusal));
         }
+    }
+
+    private static AuditEvent withRefusal(AuditEvent event, RefusedException refusal) {
+        event.refused(refusal.refusal().name()).with("message", String.valueOf(refusal.getMessage()));
+        return refusal.diagnosis()
+                .map(diagnosis -> event.with("cause", diagnosis.cause().name()).with("detail", diagnosis.detail()))
+                .orElse(event);
     }
 }

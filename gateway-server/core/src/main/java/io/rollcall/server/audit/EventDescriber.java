@@ -4,18 +4,32 @@ import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
 import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.server.identity.HandshakeFailure.Reason;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts an audit event to the human-readable form that the console displays. */
 final class EventDescriber {
     private static final Pattern NODE = Pattern.compile("spiffe://[^/]+/ns/[^/]+/node/(\\d{1,10})");
+
+    private static final Pattern SPIFFE_ID = Pattern.compile("spiffe://[^/]+/ns/([^/]+)/.*");
+
+    /**
+     * The handshake failures that are reported only for a certificate that a CA of the claimed namespace has signed.
+     * The namespace's users may see these failures. The namespace in any other refused certificate may be forged.
+     */
+    private static final Set<String> SIGNED_CERTIFICATE_REASONS = Set.of(
+            Reason.CERTIFICATE_EXPIRED.name(),
+            Reason.CERTIFICATE_NOT_YET_VALID.name(),
+            Reason.CERTIFICATE_REVOKED.name(),
+            Reason.CERTIFICATE_BLOCKED.name());
 
     private final AuditEvent event;
 
@@ -26,6 +40,7 @@ final class EventDescriber {
     static GatewayEvent of(EventId id, long line, AuditEvent event) {
         EventDescriber describer = new EventDescriber(event);
         String reason = describer.text("reason");
+        String cause = describer.textOr("cause", "reason");
         Optional<ChangeDescriber> changes = describer.changes();
         return new GatewayEvent(
                 id,
@@ -35,19 +50,32 @@ final class EventDescriber {
                 namespace(event),
                 describer.capitalized(changes.map(ChangeDescriber::summary).orElseGet(describer::sentence)),
                 changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())),
-                event.hasKind(Kind.CERTIFICATE_REFUSED) ? describer.text("claimed") : describer.text("caller"),
+                describer.caller(),
                 describer.text("from"),
                 describer.text("serial"),
                 describer.text("method"),
                 reason,
-                describer.text("message"),
-                reason.isEmpty() ? "" : Remedies.of(reason),
+                cause,
+                describer.textOr("detail", "message"),
+                Remedies.of(cause),
                 describer.node());
     }
 
     /** Returns the namespace whose users may see the event, or an empty string for a gateway-wide event. */
     static String namespace(AuditEvent event) {
-        return new EventDescriber(event).text("namespace");
+        EventDescriber describer = new EventDescriber(event);
+        Matcher claimed = SPIFFE_ID.matcher(describer.text("claimed"));
+        boolean isIssuedInNamespace =
+                SIGNED_CERTIFICATE_REASONS.contains(describer.text("reason")) && claimed.matches();
+        return isIssuedInNamespace ? claimed.group(1) : describer.text("namespace");
+    }
+
+    private String caller() {
+        return event.hasKind(Kind.CERTIFICATE_REFUSED) ? text("claimed") : text("caller");
+    }
+
+    private String textOr(String name, String fallbackName) {
+        return text(event.fields().containsKey(name) ? name : fallbackName);
     }
 
     private String text(String name) {
@@ -166,8 +194,8 @@ final class EventDescriber {
                     .toList();
             return nodes.size() == 1 ? OptionalInt.of(nodes.get(0)) : OptionalInt.empty();
         }
-        Matcher node = NODE.matcher(text("caller"));
-        return node.matches() ? parseNodeId(node.group(1)) : OptionalInt.empty();
+        Matcher node = NODE.matcher(caller());
+        return node.matches() && !namespace(event).isEmpty() ? parseNodeId(node.group(1)) : OptionalInt.empty();
     }
 
     private static OptionalInt parseNodeId(String digits) {

@@ -41,7 +41,8 @@ final class Remedies {
                 "check that the client sends the token exactly as it was issued, with no line breaks";
             case TOKEN_EXPIRED -> "issue a new token; if new tokens are also refused, check the issuer's clock";
             case TOKEN_INVALID ->
-                "get a new token from the namespace's issuer, and check that the issuer's key is in the JWKS";
+                "get a new token from the namespace's issuer, signed with a key in the current JWKS;"
+                        + " if the token's key is missing from the JWKS by mistake, add the key";
             case TOKEN_UNBOUND -> "issue a token that is bound to the node's current certificate (cnf.x5t#S256)";
             case CREDENTIAL_REVOKED -> "issue a new certificate and token if the caller should regain access";
             case KEYS_UNAVAILABLE -> "check that the gateway can reach the namespace's JWKS URL";
@@ -89,11 +90,15 @@ final class Remedies {
                 "send only the node's certificate and the intermediates that lead to its CA";
             case NAMESPACE_UNKNOWN -> "configure the namespace, or correct the namespace name in the certificate";
             case CERTIFICATE_UNTRUSTED ->
-                "if the node belongs to this namespace, add the node's issuing CA to the trust bundle";
-            case CERTIFICATE_EXPIRED -> "renew the certificate";
+                "issue a certificate from a CA in the namespace's trust bundle;"
+                        + " if the certificate's CA is missing from the bundle by mistake, add the CA";
+            case CERTIFICATE_EXPIRED -> "renew the expired certificate";
             case CERTIFICATE_NOT_YET_VALID -> "check the clocks of the issuer and of the gateway";
             case CERTIFICATE_REVOKED ->
-                "if the node should regain access, issue a new certificate or unblock the refused certificate";
+                "if the caller should regain access, issue a new certificate from a CA that is not revoked";
+            case CERTIFICATE_BLOCKED ->
+                "if the caller should regain access, unblock the certificate on the Security page,"
+                        + " or issue a new certificate";
             case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
             case CERTIFICATE_WEAK -> "reissue the certificate with a longer key, and sign it using SHA-256 or stronger";
             case GATEWAY_UNTRUSTED -> "configure the client to trust the CA that issued the gateway's certificate";

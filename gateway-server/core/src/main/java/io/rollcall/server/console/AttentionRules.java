@@ -2,29 +2,35 @@ package io.rollcall.server.console;
 
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.server.alarm.Alarm;
 import io.rollcall.server.leader.LeaderConflict;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.liveness.MassFailure;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds the conditions in a namespace that need an administrator's attention, most severe first. */
 final class AttentionRules {
     private AttentionRules() {}
 
+    /** @param lockouts the refusals that keep nodes from sending heartbeats, by node ID; see {@link Lockouts} */
     static List<Issue> of(
             NamespaceState state,
             Optional<MassFailure> massFailure,
             Optional<StoreHealth.Failure> storeFailure,
-            List<Alarm> alarms) {
+            List<Alarm> alarms,
+            Map<Integer, GatewayEvent> lockouts) {
         List<Issue> found = new ArrayList<>();
         alarms.forEach(alarm -> found.add(of(alarm, "")));
         storeFailure.map(AttentionRules::unwritable).ifPresent(found::add);
@@ -56,14 +62,14 @@ final class AttentionRules {
                     "clients that look up the leader get an empty result",
                     "if no leader is elected within a few seconds, check the nodes' logs"));
         }
-        massFailure.map(AttentionRules::ofMassFailure).ifPresent(found::add);
+        massFailure.map(failure -> ofMassFailure(failure, lockouts.values())).ifPresent(found::add);
         if (state.failed() > 0) {
             found.add(new Issue(
                     Severity.WARNING,
                     state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed",
                     firstFailure(state),
                     "failed nodes are omitted from the node list that other nodes receive, and are eventually removed",
-                    "restart the failed nodes, or remove them if they are permanently gone"));
+                    failedNodesRemedy(state, lockouts)));
         }
         return found;
     }
@@ -89,7 +95,27 @@ final class AttentionRules {
                 failure.reason());
     }
 
-    private static Issue ofMassFailure(MassFailure failure) {
+    private static String failedNodesRemedy(NamespaceState state, Map<Integer, GatewayEvent> lockouts) {
+        List<GatewayEvent> refusals = lockouts.entrySet().stream()
+                .filter(lockout -> state.live(NodeId.of(lockout.getKey())).isEmpty())
+                .map(Map.Entry::getValue)
+                .toList();
+        return refusals.isEmpty()
+                ? "restart the failed nodes, or remove them if they are permanently gone"
+                : lockoutRemedy(refusals);
+    }
+
+    private static String lockoutRemedy(Collection<GatewayEvent> refusals) {
+        GatewayEvent first = refusals.iterator().next();
+        String node = "node " + first.node().orElseThrow();
+        return refusals.size() == 1
+                ? "the gateway refused the credentials of " + node + " (" + first.cause() + "): " + first.remedy()
+                : "the gateway refused the credentials of " + refusals.size()
+                        + " nodes, and each node's page shows the cause; for " + node + " (" + first.cause() + "): "
+                        + first.remedy();
+    }
+
+    private static Issue ofMassFailure(MassFailure failure, Collection<GatewayEvent> lockouts) {
         return new Issue(
                 Severity.PROBLEM,
                 failure.unresponsive() + " of " + failure.total()
@@ -99,7 +125,9 @@ final class AttentionRules {
                         + failure.overdue()
                         + " of them have exceeded node-timeout; because the cause may be a network"
                         + " failure, the gateway expires only 1% of the namespace's nodes at a time",
-                "first check the network between these nodes and the gateway, then the nodes themselves");
+                lockouts.isEmpty()
+                        ? "first check the network between these nodes and the gateway, then the nodes themselves"
+                        : lockoutRemedy(lockouts));
     }
 
     private static Instant firstFailure(NamespaceState state) {

@@ -119,7 +119,7 @@ public final class GatewayReports implements ConsoleReports {
         Optional<NamespaceRegistry> found = find(namespace);
         Optional<NodeId> nodeId = nodeId(id);
         if (found.isEmpty() || nodeId.isEmpty()) {
-            return new JoinReport(Optional.empty(), Optional.empty(), Optional.empty());
+            return JoinReport.EMPTY;
         }
         NamespaceName name = found.get().name();
         NamespaceState state = found.get().state();
@@ -130,7 +130,8 @@ public final class GatewayReports implements ConsoleReports {
                 live.map(Node::joinedAt),
                 live.map(node -> views.of(name, state, node).lastSeen())
                         .filter(lastSeen ->
-                                lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))));
+                                lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))),
+                state.node(nodeId.get()).map(node -> views.of(name, state, node)));
     }
 
     @Override

@@ -88,7 +88,8 @@ public final class RegistryConsole implements ConsoleBackend {
             Clock clock) {
         this.registry = registry;
         this.views = views;
-        this.attention = new NamespaceAttention(massFailure, registry.storeHealth(), alarms);
+        this.attention = new NamespaceAttention(
+                massFailure, registry.storeHealth(), alarms, new Lockouts(reports, views), clock);
         this.reports = reports;
         this.actions = actions;
         this.admission = admission;

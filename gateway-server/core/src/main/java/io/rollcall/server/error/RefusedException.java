@@ -17,15 +17,25 @@ public final class RefusedException extends RuntimeException {
 
     private final transient Refusal refusal;
     private final transient @Nullable Duration retryAfter;
+    private final transient @Nullable Diagnosis diagnosis;
+
+    /**
+     * The specific cause of a refusal whose reason has several causes. It is audited, but not sent to the caller.
+     *
+     * @param cause the reason with which a new connection or token would be refused
+     */
+    public record Diagnosis(Enum<?> cause, String detail) {}
 
     RefusedException(Refusal refusal, String message) {
-        this(refusal, message, null);
+        this(refusal, message, null, null);
     }
 
-    private RefusedException(Refusal refusal, @Nullable String message, @Nullable Duration retryAfter) {
+    private RefusedException(
+            Refusal refusal, @Nullable String message, @Nullable Duration retryAfter, @Nullable Diagnosis diagnosis) {
         super(message, null, false, false);
         this.refusal = refusal;
         this.retryAfter = retryAfter;
+        this.diagnosis = diagnosis;
     }
 
     /** Returns the refusal for a call that fails because off-heap memory is exhausted. */
@@ -37,7 +47,17 @@ public final class RefusedException extends RuntimeException {
 
     /** Returns the same refusal with a retry delay for the caller. */
     public RefusedException retryAfter(Duration delay) {
-        return new RefusedException(refusal, getMessage(), delay);
+        return new RefusedException(refusal, getMessage(), delay, diagnosis);
+    }
+
+    /** Returns the same refusal with a {@link Diagnosis}. */
+    public RefusedException diagnosedAs(Enum<?> cause, @Nullable String detail) {
+        return new RefusedException(
+                refusal, getMessage(), retryAfter, new Diagnosis(cause, detail == null ? "" : detail));
+    }
+
+    public Optional<Diagnosis> diagnosis() {
+        return Optional.ofNullable(diagnosis);
     }
 
     /** Returns the retry delay, or zero if there is none. */

@@ -115,7 +115,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         // serial numbers are blocked.
         if (policies.isBlocked(validation.id().caller(), chain[0])) {
             throw new CertificateRefusedException(
-                    Reason.CERTIFICATE_REVOKED,
+                    Reason.CERTIFICATE_BLOCKED,
                     "the certificate was blocked by an administrator; see the console's security page for the reason");
         }
         cache.put(chainHash, validation);

@@ -3,6 +3,7 @@ package io.rollcall.server.identity;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.quota.NamespaceQuotas;
 import io.rollcall.server.watchdog.OutOfMemory;
@@ -116,9 +117,10 @@ public final class Connections {
         return rest.isEmpty() ? null : rest;
     }
 
-    /** Returns a summary of each of the caller's open connections, oldest first. */
+    /** Returns a summary of each of the caller's open connections that still accept calls, oldest first. */
     public List<ConnectionInfo> of(Caller caller) {
         return byCaller.getOrDefault(caller, List.of()).stream()
+                .filter(connection -> connection.refusal() == null)
                 .map(ConnectionInfo::of)
                 .toList();
     }
@@ -156,12 +158,16 @@ public final class Connections {
         if (now > connection.validation().validUntilMillis()) {
             throw close(
                     connection,
-                    Refusal.CERTIFICATE_REQUIRED.because(
-                            "this connection's certificate has expired; get a new certificate"));
+                    Refusal.CERTIFICATE_REQUIRED
+                            .because("this connection's certificate has expired; get a new certificate")
+                            .diagnosedAs(
+                                    Reason.CERTIFICATE_EXPIRED, "the certificate or a CA in its path has expired"));
         }
         TrustPolicy policy = policies.find(connection.caller().namespace());
         if (policy == null) {
-            throw close(connection, revoked("this namespace is no longer served"));
+            throw close(
+                    connection,
+                    revoked("this namespace is no longer served").diagnosedAs(Reason.NAMESPACE_UNKNOWN, ""));
         }
         if (policy.generation() != connection.validation().generation()) {
             try {
@@ -171,7 +177,11 @@ public final class Connections {
                         "Disconnecting {} because its certificate is no longer valid: {}",
                         connection.caller(),
                         e.getMessage());
-                throw close(connection, revoked("this connection's certificate was revoked; get a new certificate"));
+                Reason cause = e instanceof CertificateRefusedException refused ? refused.reason() : Reason.OTHER;
+                throw close(
+                        connection,
+                        revoked("this connection's certificate was revoked; get a new certificate")
+                                .diagnosedAs(cause, e.getMessage()));
             }
         }
         return policy;

@@ -45,11 +45,10 @@ public record HandshakeFailure(
         CERTIFICATE_EXPIRED(true),
         /** The certificate or a CA in its path is not valid yet. Check the clocks. */
         CERTIFICATE_NOT_YET_VALID(true),
-        /**
-         * The certificate or a CA in its path is on one of the namespace's CRLs, or an administrator has blocked the
-         * certificate.
-         */
+        /** The certificate or a CA in its path is on one of the namespace's CRLs. */
         CERTIFICATE_REVOKED(true),
+        /** An administrator has blocked the certificate in the console. */
+        CERTIFICATE_BLOCKED(true),
         /** The certificate violates a path length, name or key usage constraint of a CA in its path (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),
         /** The certification path contains a key that is too short or a signature with a weak hash. */

@@ -69,7 +69,9 @@ public final class TokenCache {
         } catch (RefusedException e) {
             boolean wasValid = last != null && last.header().equals(header);
             if (wasValid && e.refusal() != Refusal.TOKEN_EXPIRED && e.refusal() != Refusal.KEYS_UNAVAILABLE) {
-                throw Refusal.CREDENTIAL_REVOKED.because("the token has been revoked; get a new token and reconnect");
+                throw Refusal.CREDENTIAL_REVOKED
+                        .because("the token has been revoked; get a new token and reconnect")
+                        .diagnosedAs(e.refusal(), e.getMessage());
             }
             throw e;
         }

@@ -2,6 +2,7 @@ package io.rollcall.server.watch;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -82,7 +83,9 @@ public final class Feed implements RegistryListener, AutoCloseable {
     public void end(NamespaceName namespace) {
         History history = histories.remove(namespace);
         if (history != null) {
-            history.close(Refusal.CREDENTIAL_REVOKED.because("this namespace is no longer served"));
+            history.close(Refusal.CREDENTIAL_REVOKED
+                    .because("this namespace is no longer served")
+                    .diagnosedAs(Reason.NAMESPACE_UNKNOWN, ""));
         }
     }
 

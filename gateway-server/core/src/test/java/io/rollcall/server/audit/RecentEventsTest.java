@@ -202,6 +202,26 @@ class RecentEventsTest extends AuditTrailFixture {
         assertThat(event.redacted().address()).isEmpty();
     }
 
+    @Test
+    void anExpiredCertificateFromTheNamespacesCa_isVisibleToTheNamespace() throws Exception {
+        new AccessAudit(trail, limiter, clock)
+                .handshakeFailed(new HandshakeFailure(
+                        HandshakeFailure.Reason.CERTIFICATE_EXPIRED,
+                        "203.0.113.7:4000",
+                        "the certificate expired",
+                        new PresentedCertificate("spiffe://x/ns/alpha/node/7", ALPHA, "CN=x", "CN=y", "ab")));
+        trail.flush();
+
+        assertThat(trail.recent()
+                        .find(EventQuery.newest(9).within(Set.of("alpha")).aboutNode(7))
+                        .events())
+                .singleElement()
+                .satisfies(event -> {
+                    assertThat(event.remedy()).contains("renew");
+                    assertThat(event.isCallerUnverified()).isTrue();
+                });
+    }
+
     private AuditEvent refusal(String namespace, int number) {
         return AuditEvent.of(clock.instant(), Kind.REFUSAL)
                 .in(new NamespaceName(namespace))

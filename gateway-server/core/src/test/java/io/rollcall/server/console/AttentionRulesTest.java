@@ -10,6 +10,7 @@ import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.SynchronousNamespace;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,8 @@ class AttentionRulesTest {
                         NamespaceState.empty(NOW),
                         Optional.of(new MassFailure(NOW, 12, 40, 9)),
                         Optional.empty(),
-                        List.of()))
+                        List.of(),
+                        Map.of()))
                 .singleElement()
                 .satisfies(attention -> {
                     assertThat(attention.severity()).isEqualTo(Severity.PROBLEM);
@@ -38,7 +40,8 @@ class AttentionRulesTest {
     @Test
     void d3_anUnwritableStore_isShownWithARemedy() {
         StoreHealth.Failure full = new StoreHealth.Failure(NOW, "the disk is full; free up space");
-        assertThat(AttentionRules.of(NamespaceState.empty(NOW), Optional.empty(), Optional.of(full), List.of()))
+        assertThat(AttentionRules.of(
+                        NamespaceState.empty(NOW), Optional.empty(), Optional.of(full), List.of(), Map.of()))
                 .singleElement()
                 .satisfies(attention -> {
                     assertThat(attention.summary()).isEqualTo("changes cannot be stored");
@@ -81,14 +84,15 @@ class AttentionRulesTest {
     }
 
     private static List<String> shown(SynchronousNamespace namespace) {
-        return AttentionRules.of(namespace.state(), Optional.empty(), Optional.empty(), List.of()).stream()
+        return AttentionRules.of(namespace.state(), Optional.empty(), Optional.empty(), List.of(), Map.of()).stream()
                 .map(Issue::summary)
                 .toList();
     }
 
     @Test
     void anEmptyNamespace_needsNoAttention() {
-        assertThat(AttentionRules.of(NamespaceState.empty(NOW), Optional.empty(), Optional.empty(), List.of()))
+        assertThat(AttentionRules.of(
+                        NamespaceState.empty(NOW), Optional.empty(), Optional.empty(), List.of(), Map.of()))
                 .isEmpty();
     }
 }

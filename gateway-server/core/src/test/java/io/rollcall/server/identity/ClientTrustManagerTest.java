@@ -164,7 +164,7 @@ class ClientTrustManagerTest {
         for (X509Certificate presented : List.of(stolen, rewritten)) {
             assertThatThrownBy(() -> blocking.validate(new X509Certificate[] {presented}))
                     .isInstanceOfSatisfying(CertificateRefusedException.class, refused -> assertThat(refused.reason())
-                            .isEqualTo(HandshakeFailure.Reason.CERTIFICATE_REVOKED))
+                            .isEqualTo(HandshakeFailure.Reason.CERTIFICATE_BLOCKED))
                     .hasMessageContaining("blocked by an administrator");
         }
         X509Certificate renewed = issuedByAlpha(alpha.nodeSpec(1));

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,6 +186,10 @@ class ConnectionsTest {
         assertThat(listener.events())
                 .as("the listener is notified once")
                 .containsExactly("disconnected CERTIFICATE_REQUIRED");
+        assertThat(Optional.ofNullable(connection.refusal())
+                        .flatMap(RefusedException::diagnosis)
+                        .map(diagnosis -> diagnosis.cause().name()))
+                .hasValue("CERTIFICATE_EXPIRED");
     }
 
     @Test

@@ -122,6 +122,12 @@ class PageWalkIT extends ChromiumIT {
                         "Restart it, or remove it"));
         visit("", "/namespaces/nobody", "/namespaces/orders-raft", "/namespaces/troubled");
         visit("", "/namespaces/vision-train/nodes/17");
+        fixture.backend
+                .reports()
+                .recordedEvents
+                .add(SampleEvents.refusal(
+                        9, "troubled", 0, "node/17", "CERTIFICATE_REVOKED", "the certificate is revoked by a CRL"));
+        visit("revoked-", "/namespaces/troubled/nodes/17", "/connect?namespace=troubled&node=17");
 
         fixture.backend.startedAt = Instant.now().minusSeconds(1_500);
         fixture.backend.overview().samples = 150;
