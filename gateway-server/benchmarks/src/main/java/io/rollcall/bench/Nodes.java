@@ -109,7 +109,7 @@ final class Nodes implements Closeable {
     static RegisterNodeRequest.Builder registration(int id, String rack) {
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(id)
-                .setIpAddress("10.20." + id / 256 + "." + id % 256)
+                .setIpAddress("10." + (20 + id / 65_536) + "." + id / 256 % 256 + "." + id % 256)
                 .setPort(5000)
                 .addCapabilities("raft")
                 .addCapabilities("gossip")

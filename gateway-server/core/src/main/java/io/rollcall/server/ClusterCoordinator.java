@@ -3,10 +3,13 @@ package io.rollcall.server;
 import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
 import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.net.BadAddressException;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.cluster.PeerAddress;
 import io.rollcall.server.cluster.PeerLinks;
+import io.rollcall.server.config.EtcdEndpoint;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Version;
@@ -135,7 +138,9 @@ final class ClusterCoordinator implements PeerLinks.Membership, Reloadable, Auto
 
     static EtcdAddress address(GatewayConfig config) {
         return new EtcdAddress(
-                config.get(Setting.ETCD_ENDPOINTS),
+                config.get(Setting.ETCD_ENDPOINTS).stream()
+                        .map(EtcdEndpoint::address)
+                        .toList(),
                 config.get(Setting.ETCD_CA),
                 config.get(Setting.ETCD_CERTIFICATE),
                 config.get(Setting.ETCD_KEY),
@@ -179,7 +184,14 @@ final class ClusterCoordinator implements PeerLinks.Membership, Reloadable, Auto
      */
     void advertisePeerAddress(String host, int port, String id) {
         peerId = id;
-        peerAddress = new HostPort(advertisedHost(host), port);
+        try {
+            peerAddress = new HostPort(Host.connectable(advertisedHost(host)), port);
+        } catch (BadAddressException e) {
+            throw new IllegalArgumentException(
+                    "host: other gateways cannot connect to " + e.getMessage()
+                            + "; set host to this machine's address, or make the machine's host name resolvable",
+                    e);
+        }
     }
 
     /** Records which peers this gateway cannot reach, so that the list is published to the other gateways. */

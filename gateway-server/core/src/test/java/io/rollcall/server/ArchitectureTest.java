@@ -92,7 +92,7 @@ class ArchitectureTest {
             .whereLayer("health")
             .mayOnlyBeAccessedByLayers("main")
             .whereLayer("transport")
-            .mayOnlyBeAccessedByLayers("main", "health")
+            .mayOnlyBeAccessedByLayers("main", "health", "store")
             .whereLayer("audit")
             .mayOnlyBeAccessedByLayers("main", "health", "console")
             .whereLayer("store")

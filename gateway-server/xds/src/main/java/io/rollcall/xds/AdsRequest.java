@@ -10,12 +10,13 @@ import java.util.Optional;
  * The parts of an xDS {@code DiscoveryRequest} that the gateway uses. While a request waits for a worker thread, the
  * gateway keeps only this record. The whole parsed message can be much larger, especially if it has unknown fields.
  *
+ * @param type the resource type, or empty if the gateway does not serve it. Nothing else is kept of such a request.
  * @param names the names of all resources of this type that the client subscribes to; at most {@link #MAX_NAMES} names
  * @param hasNonce whether the request carries a nonce. A request with a nonce accepts (ACK) or rejects (NACK) an
  *     earlier response. That response may have been sent on a previous stream.
  * @param errorDetail the human-readable error detail of a NACK, or empty if the request is not a NACK
  */
-record AdsRequest(ResourceType type, List<String> names, boolean hasNonce, Optional<String> errorDetail) {
+record AdsRequest(Optional<ResourceType> type, List<String> names, boolean hasNonce, Optional<String> errorDetail) {
     /** The maximum number of resource names that a client may subscribe to, per resource type. */
     static final int MAX_NAMES = 100;
 
@@ -35,11 +36,18 @@ record AdsRequest(ResourceType type, List<String> names, boolean hasNonce, Optio
 
     /**
      * @throws io.rollcall.server.error.RefusedException if there are too many names, a name is empty or too long, or
-     *     the resource type is not supported
+     *     the resource type is missing
      */
     static AdsRequest of(DiscoveryRequest request) {
+        if (request.getTypeUrl().isEmpty()) {
+            throw Refusal.BAD_FIELD.because("type_url: missing (required in every request on an ADS stream)");
+        }
+        Optional<ResourceType> type = ResourceType.of(request.getTypeUrl());
+        if (type.isEmpty()) {
+            return new AdsRequest(type, List.of(), false, Optional.empty());
+        }
         return new AdsRequest(
-                ResourceType.of(request.getTypeUrl()),
+                type,
                 validateNames(request.getResourceNamesList()),
                 !request.getResponseNonce().isEmpty(),
                 request.hasErrorDetail()

@@ -162,16 +162,22 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
     }
 
     private void handleRequest(AdsRequest received) {
-        boolean isAckOrNack = received.hasNonce() && session.acknowledge(received.type());
-        boolean changed = session.subscribe(received.type(), received.names());
+        ResourceType type = received.type().orElse(null);
+        if (type == null) {
+            // A server need not respond for resources that it does not have. The client's own timeout reports them as
+            // missing ("Knowing When a Requested Resource Does Not Exist" in the xDS protocol).
+            chargeRequest();
+            return;
+        }
+        boolean isAckOrNack = received.hasNonce() && session.acknowledge(type);
+        boolean changed = session.subscribe(type, received.names());
         if (!isAckOrNack || changed) {
             isRequested = true;
             chargeRequest();
         }
         if (isAckOrNack) {
             received.errorDetail()
-                    .ifPresent(reason -> namespace.rejected(
-                            new Nack(clock.instant(), client, received.type().label(), reason)));
+                    .ifPresent(reason -> namespace.rejected(new Nack(clock.instant(), client, type.label(), reason)));
         }
         updateRetainedBytes();
     }

@@ -1,9 +1,8 @@
 package io.rollcall.xds;
 
-import io.rollcall.server.error.Refusal;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
  * The supported xDS resource types, in the order in which updates are sent. Referenced resources come before the
@@ -25,13 +24,9 @@ enum ResourceType {
         this.requiresFullState = requiresFullState;
     }
 
-    /** @throws io.rollcall.server.error.RefusedException if the type URL is not supported */
-    static ResourceType of(String url) {
-        return Arrays.stream(values())
-                .filter(type -> type.url.equals(url))
-                .findFirst()
-                .orElseThrow(() -> Refusal.BAD_FIELD.because("type_url: unsupported type (expected: one of "
-                        + Arrays.stream(values()).map(ResourceType::url).collect(Collectors.joining(", ")) + ")"));
+    /** Returns the type with the given URL, or empty if the gateway has no resources of that type. */
+    static Optional<ResourceType> of(String url) {
+        return Arrays.stream(values()).filter(type -> type.url.equals(url)).findFirst();
     }
 
     String url() {

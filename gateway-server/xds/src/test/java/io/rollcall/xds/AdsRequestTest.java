@@ -33,12 +33,17 @@ class AdsRequestTest {
     }
 
     @Test
-    void unsupportedTypes_areRefused() {
-        assertThatThrownBy(() -> AdsRequest.of(DiscoveryRequest.newBuilder()
-                        .setTypeUrl("type.googleapis.com/envoy.service.runtime.v3.Runtime")
-                        .build()))
-                .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("type_url");
+    void aRequestForAnUnknownType_retainsNothing() {
+        AdsRequest request = AdsRequest.of(endpoints(List.of("x".repeat(1000)))
+                .setTypeUrl("type.googleapis.com/envoy.service.runtime.v3.Runtime")
+                .build());
+        assertThat(request.type()).isEmpty();
+        assertThat(request.retainedBytes()).isZero();
+    }
+
+    @Test
+    void aRequestWithoutAType_isRefused() {
+        assertRefused(DiscoveryRequest.newBuilder(), "type_url: missing (required in every request on an ADS stream)");
     }
 
     private static void assertRefused(DiscoveryRequest.Builder request, String message) {

@@ -123,7 +123,7 @@ class RandomWalkTest {
             Resources resources = namespace.resources();
             for (Optional<Response> next = session.next(resources); next.isPresent(); next = session.next(resources)) {
                 DiscoveryResponse response = SentResources.read(next.get());
-                ResourceType type = ResourceType.of(response.getTypeUrl());
+                ResourceType type = ResourceType.of(response.getTypeUrl()).orElseThrow();
                 Map<String, Object> contents = SentResources.contents(response);
                 if (type.requiresFullState()) {
                     clientView.put(type, contents);

@@ -35,6 +35,16 @@ public final class Host {
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
 
+    /** Matches text whose last label is a number, which resolvers treat as an IPv4 address (RFC 3696 §2). */
+    private static final Pattern NUMERIC = Pattern.compile("(.*\\.)?(\\d+|0[xX]\\p{XDigit}+)\\.?");
+
+    /** Matches a name whose labels have a valid length (RFC 1035 §2.3.4). */
+    private static final Pattern LABELS = Pattern.compile("[^.]{1,63}(\\.[^.]{1,63})*\\.?");
+
+    /** Matches the canonical forms of 0.0.0.0/8, ::, multicast addresses and the broadcast address (RFC 6890). */
+    private static final Pattern NO_SINGLE_HOST =
+            Pattern.compile("(0|22[4-9]|23\\d)(\\.\\d+){3}|255(\\.255){3}|::|ff\\p{XDigit}{2}:.*");
+
     private static final int GROUPS = 8;
 
     private Host() {}
@@ -52,6 +62,29 @@ public final class Host {
         }
         if (bracketed || !NAME.matcher(host).matches()) {
             throw new BadAddressException(text, EXPECTED);
+        }
+        return host;
+    }
+
+    /**
+     * Like {@link #canonical}, but also refuses a host to which nobody can connect, such as {@code 0.0.0.0} or
+     * {@code 10.0.0.256}. Loopback addresses are accepted, because a whole cluster may run on one machine.
+     *
+     * @throws BadAddressException if the text is invalid, or nobody can connect to the host
+     */
+    public static String connectable(String text) {
+        String host = canonical(text);
+        if (host.indexOf(':') < 0 && !isIpAddress(host)) {
+            if (NUMERIC.matcher(host).matches()) {
+                throw new BadAddressException(
+                        text, "an IPv4 address of four numbers from 0 to 255, without leading zeros");
+            }
+            if (!LABELS.matcher(host).matches()) {
+                throw new BadAddressException(text, "a host name with 1 to 63 characters between dots");
+            }
+        } else if (NO_SINGLE_HOST.matcher(host).matches()) {
+            throw new BadAddressException(
+                    text, "an address that other hosts can connect to, not a wildcard, multicast or broadcast address");
         }
         return host;
     }

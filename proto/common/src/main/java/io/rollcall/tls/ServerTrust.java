@@ -10,7 +10,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * The CAs to trust when verifying the certificate of an HTTPS server. These are either the CAs loaded from a file or
@@ -42,6 +44,17 @@ public final class ServerTrust {
      * @throws GeneralSecurityException if the JDK cannot use one of the CAs
      */
     public static ServerTrust in(String source, List<X509Certificate> authorities) throws GeneralSecurityException {
+        SSLContext sslContext = SSLContext.getInstance("TLS");
+        sslContext.init(null, new TrustManager[] {trustManager(authorities)}, null);
+        return new ServerTrust(source, List.copyOf(authorities), Optional.of(sslContext));
+    }
+
+    /**
+     * Returns the JDK's trust manager for the given CAs.
+     *
+     * @throws GeneralSecurityException if the JDK cannot use one of the CAs
+     */
+    public static X509TrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {
             store.load(null, null);
@@ -53,9 +66,7 @@ public final class ServerTrust {
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
-        SSLContext sslContext = SSLContext.getInstance("TLS");
-        sslContext.init(null, trust.getTrustManagers(), null);
-        return new ServerTrust(source, List.copyOf(authorities), Optional.of(sslContext));
+        return (X509TrustManager) trust.getTrustManagers()[0];
     }
 
     /** Returns the trusted CAs, or an empty list if the JVM's default trust store is used. */

@@ -114,6 +114,23 @@ public final class ConfigReader {
                 problems.add("etcd-certificate, etcd-key: only one is set (set both or neither)");
             }
         });
+        checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_CA, (certificate, ca) -> {
+            if (certificate.isPresent() && ca.isEmpty() && isOnEtcd()) {
+                problems.add(
+                        "etcd-certificate: has no effect without etcd-ca, which enables TLS (set both or neither)");
+            }
+        });
+        checkIfParsed(Setting.ETCD_ENDPOINTS, Setting.ETCD_CA, (endpoints, ca) -> {
+            for (EtcdEndpoint endpoint : endpoints) {
+                if (endpoint.scheme().equals("https://") && ca.isEmpty()) {
+                    problems.add("etcd-endpoints: " + endpoint
+                            + " uses TLS, but etcd-ca is not set (set etcd-ca to the file with etcd's CA)");
+                } else if (endpoint.scheme().equals("http://") && ca.isPresent()) {
+                    problems.add("etcd-endpoints: " + endpoint
+                            + " does not use TLS, but etcd-ca is set (use https://, or remove etcd-ca)");
+                }
+            }
+        });
         checkIfParsed(Setting.DEV, Setting.ETCD_CA, (dev, ca) -> {
             if (ca.isEmpty() && !dev && isOnEtcd()) {
                 problems.add("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)");

@@ -82,6 +82,7 @@ final class NamespaceReader {
         }
         try {
             URI address = URI.create(value);
+            HttpsHosts.requireVerifiable(address);
             if ("https".equals(address.getScheme()) && address.getHost() != null) {
                 return Optional.of(address);
             }

@@ -3,7 +3,6 @@ package io.rollcall.server.config;
 import io.rollcall.adminui.oidc.GroupRoles;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
-import io.rollcall.net.HostPort;
 import io.rollcall.net.Network;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the setting's value
  */
 public final class Setting<T> {
-    private static final int ETCD_PORT = 2379;
     private static final String BOOLEAN = "BOOL";
 
     /** All settings. The constructor adds each of the setting constants below to this list. */
@@ -110,12 +108,12 @@ public final class Setting<T> {
             List.of("sqlite", "etcd", "memory"),
             "Storage backend for the registry. The 'sqlite' store is kept in data-dir, the 'etcd' store can be"
                     + " shared by several gateways, and the 'memory' store is lost on restart.");
-    public static final Setting<List<HostPort>> ETCD_ENDPOINTS = new Setting<>(
+    public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = new Setting<>(
             "etcd-endpoints",
             ReloadMode.AT_START,
             "",
-            (text, directory) -> endpoints(text),
-            "Comma-separated host:port addresses of the etcd members. Required if store is etcd.",
+            (text, directory) -> list(text, EtcdEndpoint::parse),
+            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.",
             "LIST");
     /** The value is empty if the gateway connects to etcd without TLS. */
     public static final Setting<Optional<Path>> ETCD_CA = optionalPath(
@@ -126,8 +124,8 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> ETCD_CERTIFICATE = optionalPath(
             "etcd-certificate", "Path to the PEM file with the client certificate that the gateway presents to etcd.");
 
-    public static final Setting<Optional<Path>> ETCD_KEY =
-            optionalPath("etcd-key", "Path to the PEM file with the PKCS#8 private key for etcd-certificate.");
+    public static final Setting<Optional<Path>> ETCD_KEY = optionalPath(
+            "etcd-key", "Path to the PEM file with the private key for etcd-certificate (PKCS#8, SEC1 or PKCS#1).");
     /** The value is empty if etcd does not use password authentication. */
     public static final Setting<Optional<Path>> ETCD_LOGIN =
             optionalPath("etcd-login", "Path to a file that contains user:password for etcd password authentication.");
@@ -683,10 +681,6 @@ public final class Setting<T> {
                 "TEXT");
     }
 
-    private static List<HostPort> endpoints(String text) {
-        return list(text, endpoint -> HostPort.parse(endpoint, ETCD_PORT));
-    }
-
     private static List<Network> networks(String text) {
         return list(text, Network::parse);
     }
@@ -728,6 +722,7 @@ public final class Setting<T> {
         String expected = "expected an https URL; http is allowed only for localhost";
         try {
             URI address = new URI(text);
+            HttpsHosts.requireVerifiable(address);
             String host = address.getHost();
             boolean isLocal =
                     host != null && Set.of("localhost", "127.0.0.1", "[::1]").contains(host);

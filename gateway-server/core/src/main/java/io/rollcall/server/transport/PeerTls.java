@@ -2,7 +2,6 @@ package io.rollcall.server.transport;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -116,7 +115,7 @@ public final class PeerTls {
                     refusals.remove(address.toString());
                 },
                 reason -> refusals.put(address.toString(), reason));
-        ManagedChannel channel = NettyChannelBuilder.forAddress(address.host(), address.port())
+        ManagedChannel channel = HostChannels.builder(address)
                 .sslContext(clientContext(trustManager))
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .directExecutor()

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -365,6 +366,36 @@ class ConfigReaderTest {
         String withoutTls = MINIMAL + "store: etcd\netcd-endpoints: 'localhost:2379, [::1]:2379'\n";
         assertThatThrownBy(() -> read(withoutTls)).hasMessageContaining("etcd-ca: missing");
         assertThat(read(withoutTls + "dev: true\n").get(Setting.ETCD_ENDPOINTS)).hasSize(2);
+    }
+
+    @Test
+    void etcdEndpoints_mayBeUrls_whoseSchemeAgreesWithEtcdCa() throws IOException {
+        String onEtcd = MINIMAL + "dev: true\nstore: etcd\netcd-endpoints: ";
+        String ca = "\netcd-ca: ca.pem\n";
+        assertThat(read(onEtcd + "http://etcd_1:2379/, HTTP://[::1], c:1\n").get(Setting.ETCD_ENDPOINTS))
+                .map(Object::toString)
+                .containsExactly("http://etcd_1:2379", "http://[::1]:2379", "c:1");
+        assertThat(read(onEtcd + "https://a:2379" + ca).get(Setting.ETCD_ENDPOINTS))
+                .hasSize(1);
+        assertThatThrownBy(() -> read(onEtcd + "https://a:2379\n"))
+                .hasMessageContaining("etcd-endpoints: https://a:2379 uses TLS, but etcd-ca is not set");
+        assertThatThrownBy(() -> read(onEtcd + "http://a:2379" + ca))
+                .hasMessageContaining("etcd-endpoints: http://a:2379 does not use TLS, but etcd-ca is set");
+        for (String invalid : List.of("unix://a:2379", "http://a:2379/v3", "http://root@a:2379")) {
+            assertThatThrownBy(() -> read(onEtcd + invalid + "\n"))
+                    .hasMessageContaining("host:port, http://host:port or https://host:port");
+        }
+        assertThatThrownBy(() -> read(onEtcd + "10.0.0.256:2379\n")).hasMessageContaining("from 0 to 255");
+        assertThatThrownBy(() -> read(onEtcd + "a:2379\netcd-certificate: a.pem\netcd-key: a.key\n"))
+                .hasMessageContaining("etcd-certificate: has no effect without etcd-ca");
+    }
+
+    @Test
+    void anHttpsUrlWithAnUnderscoreInItsHost_isRefused_withTheReason() {
+        assertThatThrownBy(() -> read(MINIMAL.replace("alpha/jwks.json", "https://keys_1/jwks")))
+                .hasMessageContaining("a host name without underscores");
+        assertThatThrownBy(() -> read(MINIMAL + "oidc-issuer: https://sso_1:8443/realm\n"))
+                .hasMessageContaining("a host name without underscores");
     }
 
     @Test

@@ -114,6 +114,16 @@ class AdsIT {
     }
 
     @Test
+    void requestsForUnknownTypes_areIgnored_andTheStreamStaysOpen() throws Exception {
+        try (AdsClient client = new AdsClient(gateway, files.alpha.operator())) {
+            client.subscribe("type.googleapis.com/envoy.service.runtime.v3.Runtime");
+            client.subscribe("type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret", "x".repeat(500));
+            assertThat(client.subscribe(AdsClient.CLUSTERS, CAPABILITY).next().getTypeUrl())
+                    .isEqualTo(AdsClient.CLUSTERS);
+        }
+    }
+
+    @Test
     void aMember_receivesItsService_andEachChange() throws Exception {
         try (AdsClient client = new AdsClient(gateway, files.alpha.operator())) {
             for (String type : AdsClient.TYPES) {
@@ -287,9 +297,7 @@ class AdsIT {
                     .isEqualTo("RESOURCE_EXHAUSTED");
         }
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
-            assertThat(client.subscribe("type.googleapis.com/envoy.config.unknown", "all")
-                            .awaitClose())
-                    .isEqualTo("INVALID_ARGUMENT BAD_FIELD");
+            assertThat(client.subscribe("", "all").awaitClose()).isEqualTo("INVALID_ARGUMENT BAD_FIELD");
         }
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
             for (int i = 0; client.isOpen() && i < 100_000; i++) {

@@ -435,12 +435,13 @@ class LeasesIT {
                 GatewayClient client =
                         client(gateway, gateway.certs().namespace("alpha").nodeDirectory(id));
                 clients.add(client);
-                NodeSession session = client.register(NodeDescription.of("10.0.0." + id, 5000), new SessionListener() {
-                    @Override
-                    public void registered(Registration registration) {
-                        registrations.add(registration);
-                    }
-                });
+                NodeSession session =
+                        client.register(NodeDescription.of(NodeCalls.address(id), 5000), new SessionListener() {
+                            @Override
+                            public void registered(Registration registration) {
+                                registrations.add(registration);
+                            }
+                        });
                 session.reportLeader(1, OptionalLong.of(1));
             }
         }

@@ -71,7 +71,7 @@ class WatchIT {
         } else {
             stub.registerNode(RegisterNodeRequest.newBuilder()
                     .setNodeId(node)
-                    .setIpAddress("10.0.0." + node)
+                    .setIpAddress(NodeCalls.address(node))
                     .setPort(5000)
                     .setIncarnation(step)
                     .build());

@@ -4,17 +4,34 @@ import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.rollcall.devcerts.CertificateIssuer;
+import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.identity.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.GatewayJvm;
+import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +56,7 @@ class EtcdAccessIT {
                     "--store",
                     "etcd",
                     "--etcd-endpoints",
-                    etcd.endpoints(),
+                    "https://" + etcd.endpoints(),
                     "--etcd-ca",
                     tls.ca().toString()));
             assertThatThrownBy(() -> InProcessGateway.start(dir.resolve("a"), options.toArray(String[]::new))
@@ -51,7 +68,7 @@ class EtcdAccessIT {
                     "--etcd-certificate",
                     tls.clientCertificate().toString(),
                     "--etcd-key",
-                    tls.clientKey().toString()));
+                    inSec1Format(tls.clientKey()).toString()));
 
             etcd.ctl("user", "add", "root:test-password");
             etcd.ctl("user", "grant-role", "root", "root");
@@ -76,6 +93,63 @@ class EtcdAccessIT {
                             InProcessGateway.start(dir.resolve("a"), withoutLogin.toArray(String[]::new));
                     MemberChannel channel = node(gateway, 1)) {
                 assertThat(register(channel, 1, 12).getStatus()).isEqualTo("registered");
+            }
+        }
+    }
+
+    /** Writes a copy of a key as {@code openssl ecparam -genkey} and cfssl would. */
+    private static Path inSec1Format(Path key) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+            BigInteger secret = ((ECPrivateKey) PemFile.privateKey("key", key)).getS();
+            byte[] sec1 = new org.bouncycastle.asn1.sec.ECPrivateKey(256, secret, SECObjectIdentifiers.secp256r1)
+                    .getEncoded();
+            writer.writeObject(new PemObject("EC PRIVATE KEY", sec1));
+        }
+        return Files.writeString(key.resolveSibling("sec1.pem"), text.toString());
+    }
+
+    /** Docker Compose gives containers such names. The gateway needs its own process to resolve them from a file. */
+    @Tag("long")
+    @Test
+    void hostNamesWithUnderscores_reachEtcdAndOtherGateways_andAreCheckedAgainstEtcdsCertificate(@TempDir Path dir)
+            throws Exception {
+        CertificateIssuer issuer = CertificateIssuer.selfSigned(CertificateSpec.authority("etcd"), Clock.systemUTC());
+        Credential server = issuer.certificate(CertificateSpec.server("CN=etcd").host("etcd_1"));
+        Credential client = issuer.certificate(CertificateSpec.client("CN=gateway", "spiffe://example.org/gateway"));
+        Path ca = Files.writeString(dir.resolve("ca.pem"), issuer.credential().certificatePem());
+        EtcdProcess.Tls tls = new EtcdProcess.Tls(
+                Files.writeString(dir.resolve("server.pem"), server.certificatePem()),
+                Files.writeString(dir.resolve("server.key"), server.keyPem()),
+                ca,
+                ca,
+                Files.writeString(dir.resolve("client.pem"), client.certificatePem()),
+                Files.writeString(dir.resolve("client.key"), client.keyPem()));
+        Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost etcd_1 etcd_2 gateway_1\n");
+        GatewayJvm jvm = new GatewayJvm().options(List.of("-Djdk.net.hosts.file=" + hosts));
+        try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), tls)) {
+            Function<String, String[]> via = host -> new String[] {
+                "--store", "etcd",
+                "--etcd-endpoints", host + ":" + etcd.addresses().get(0).port(),
+                "--etcd-ca", ca.toString(),
+                "--etcd-certificate", tls.clientCertificate().toString(),
+                "--etcd-key", tls.clientKey().toString()
+            };
+            try (ChildProcess refused =
+                    jvm.run(GatewayPair.first(dir, via.apply("etcd_2")).arguments())) {
+                assertThat(refused.exitCode()).isEqualTo(1);
+                assertThat(String.join("\n", refused.lines())).contains("is not valid for the host name etcd_2");
+            }
+            try (GatewayProcess first = GatewayPair.first(dir, via.apply("etcd_1"))
+                            .options("--host", "gateway_1")
+                            .options("--peer-port=0")
+                            .startProcess(jvm);
+                    GatewayProcess second = GatewayPair.second(first, dir, via.apply("etcd_1"))
+                            .options("--peer-port=0")
+                            .startProcess(jvm);
+                    MemberChannel channel = node(second, 1)) {
+                await().ignoreExceptions()
+                        .until(() -> register(channel, 1, 11).getStatus().equals("registered"));
             }
         }
     }

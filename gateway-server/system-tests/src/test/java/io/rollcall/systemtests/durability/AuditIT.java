@@ -20,6 +20,7 @@ import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.ServedMethods;
 import io.rollcall.systemtests.harness.ServedMethods.ServedMethod;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -115,7 +116,7 @@ class AuditIT {
     private static RegisterNodeRequest registration(int node, long incarnation) {
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(node)
-                .setIpAddress("10.0.0." + node)
+                .setIpAddress(NodeCalls.address(node))
                 .setPort(5000)
                 .setIncarnation(incarnation)
                 .build();

@@ -9,6 +9,7 @@ import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
@@ -43,7 +44,7 @@ class RollbackIT {
                 reply = GatewayServiceGrpc.newBlockingStub(channel.channel())
                         .registerNode(RegisterNodeRequest.newBuilder()
                                 .setNodeId(node)
-                                .setIpAddress("10.0.0." + node)
+                                .setIpAddress(NodeCalls.address(node))
                                 .setPort(5000)
                                 .setIncarnation(++incarnation)
                                 .build());

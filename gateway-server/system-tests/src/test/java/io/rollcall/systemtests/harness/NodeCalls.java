@@ -36,11 +36,16 @@ public final class NodeCalls {
         return GatewayServiceGrpc.newBlockingStub(channel.channel()).withDeadlineAfter(JvmSetup.TIMEOUT);
     }
 
+    /** Returns an IP address for a node, such as 10.0.0.7 for node 7. */
+    public static String address(int node) {
+        return "10." + (node >> 16 & 255) + "." + (node >> 8 & 255) + "." + (node & 255);
+    }
+
     public static RegisterNodeResponse register(MemberChannel channel, int node, long incarnation) {
         return stub(channel)
                 .registerNode(RegisterNodeRequest.newBuilder()
                         .setNodeId(node)
-                        .setIpAddress("10.0.0." + node)
+                        .setIpAddress(address(node))
                         .setPort(5000)
                         .setIncarnation(incarnation)
                         .build());

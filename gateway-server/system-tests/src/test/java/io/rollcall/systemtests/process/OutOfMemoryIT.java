@@ -22,6 +22,7 @@ import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RawHttp2;
 import io.rollcall.systemtests.harness.SharedClasses;
 import io.rollcall.v1.GetNodesRequest;
@@ -235,7 +236,7 @@ class OutOfMemoryIT {
             var unused = stub(channel)
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(node)
-                            .setIpAddress("10.0.0." + node)
+                            .setIpAddress(NodeCalls.address(node))
                             .setPort(5000)
                             .setIncarnation(node)
                             .putAllMetadata(largeMetadata(node))

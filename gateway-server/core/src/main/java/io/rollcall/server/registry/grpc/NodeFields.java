@@ -63,7 +63,7 @@ final class NodeFields {
 
     private static String host(String ipAddress) {
         try {
-            return Host.canonical(ipAddress);
+            return Host.connectable(ipAddress);
         } catch (BadAddressException e) {
             throw invalid("ip_address: invalid address (expected: " + e.expected() + ")");
         }

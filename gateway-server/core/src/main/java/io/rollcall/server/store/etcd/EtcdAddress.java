@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param ca the PEM file with the CA certificate that is used to verify the etcd members, or empty to connect without
  *     TLS
  * @param certificate the PEM file with this gateway's client certificate for etcd, or empty if there is none
- * @param key the PEM file with the client certificate's private key (PKCS#8)
+ * @param key the PEM file with the client certificate's private key
  * @param login the file that contains {@code user:password}. This component is empty if etcd identifies the user by the
  *     client certificate, or if etcd does not require authentication.
  */

@@ -1,12 +1,8 @@
 package io.rollcall.server.store.etcd;
 
-import io.grpc.ChannelCredentials;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.TlsChannelCredentials;
 import io.rollcall.net.HostPort;
-import java.io.IOException;
+import io.rollcall.server.transport.EtcdTransport;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,27 +44,12 @@ final class EtcdChannels implements AutoCloseable {
 
     private ManagedChannel connect(HostPort endpoint) throws EtcdException {
         try {
-            return Grpc.newChannelBuilder(endpoint.toString(), credentials())
+            return EtcdTransport.builder(endpoint, address.ca(), address.certificate(), address.key())
                     .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                     .build();
-        } catch (IOException | IllegalArgumentException e) {
-            throw new EtcdException(
-                    "etcd-ca, etcd-certificate or etcd-key cannot be read (" + e.getMessage() + ")", true, e);
+        } catch (IllegalArgumentException e) {
+            throw new EtcdException(String.valueOf(e.getMessage()), true, e);
         }
-    }
-
-    private ChannelCredentials credentials() throws IOException {
-        if (address.ca().isEmpty()) {
-            return InsecureChannelCredentials.create();
-        }
-        TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder()
-                .trustManager(address.ca().get().toFile());
-        if (address.certificate().isPresent()) {
-            tls.keyManager(
-                    address.certificate().get().toFile(),
-                    address.key().orElseThrow().toFile());
-        }
-        return tls.build();
     }
 
     /** Switches to the next etcd member, unless another thread has already replaced the {@code failed} connection. */

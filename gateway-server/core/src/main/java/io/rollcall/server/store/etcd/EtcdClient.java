@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -237,10 +238,12 @@ public final class EtcdClient implements Etcd {
         if (!isDefinite) {
             channels.failOver(member);
         }
-        return new EtcdException(
-                "etcd: " + status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription()),
-                isDefinite,
-                e);
+        // For a failed connection, gRPC's description is only "io exception", and the cause has the reason.
+        String description = status.getDescription() == null ? "" : " " + status.getDescription();
+        String reason = status.getCause() == null
+                ? ""
+                : " (" + Throwables.getRootCause(e).getMessage() + ")";
+        return new EtcdException("etcd: " + status.getCode() + description + reason, isDefinite, e);
     }
 
     @Override

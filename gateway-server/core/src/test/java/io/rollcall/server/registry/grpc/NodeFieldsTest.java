@@ -27,6 +27,10 @@ class NodeFieldsTest {
     @CsvSource({
         "10.0.0.7, 10.0.0.7, 10.0.0.7:5000",
         "node-7.example, node-7.example, node-7.example:5000",
+        "1f3a9c0d22e7, 1f3a9c0d22e7, 1f3a9c0d22e7:5000",
+        "0.raft_1.example., 0.raft_1.example., 0.raft_1.example.:5000",
+        "127.0.0.1, 127.0.0.1, 127.0.0.1:5000",
+        "240.0.0.255, 240.0.0.255, 240.0.0.255:5000",
         "fd00::7, fd00::7, [fd00::7]:5000",
         "[fd00::7], fd00::7, [fd00::7]:5000",
         "[FD00:0:0::7], fd00::7, [fd00::7]:5000",
@@ -49,6 +53,34 @@ class NodeFieldsTest {
         assertRefused(
                 ipAddress,
                 "ip_address: invalid address (expected: no IPv6 zone; only link-local addresses may have a zone)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"0.0.0.0", "0.1.2.3", "::", "[0::0]", "::ffff:0.0.0.0", "224.0.0.1", "ff02::1", "255.255.255.255"
+            })
+    void anAddressOfNoSingleHost_isRefused(String ipAddress) {
+        assertRefused(
+                ipAddress,
+                "ip_address: invalid address (expected: an address that other hosts can connect to, not a wildcard,"
+                        + " multicast or broadcast address)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.256", "10.0.0", "10.0.0.7.", "010.0.0.7", "1.2.3.4.5", "0", "0x7f000001"})
+    void aMalformedIpv4Address_isNotTakenForAHostName(String ipAddress) {
+        assertRefused(
+                ipAddress,
+                "ip_address: invalid address (expected: an IPv4 address of four numbers from 0 to 255, without"
+                        + " leading zeros)");
+    }
+
+    @Test
+    void aHostNameThatDnsCannotResolve_isRefused() {
+        for (String name : List.of("node..example", "x".repeat(64) + ".example")) {
+            assertRefused(
+                    name, "ip_address: invalid address (expected: a host name with 1 to 63 characters between dots)");
+        }
     }
 
     @Test
