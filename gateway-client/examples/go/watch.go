@@ -11,7 +11,7 @@ import (
 	pb "rollcall/v1"
 )
 
-// View is the state of the cluster at one revision. Leader is 0 if there is no leader.
+// View is the state of the cluster at one revision. Nodes holds the live nodes. Leader is 0 if there is no leader.
 type View struct {
 	Nodes  map[int32]*pb.NodeInfo
 	Leader int32
@@ -79,7 +79,7 @@ func applyMessage(message *pb.WatchNodesResponse, view *View, snapshot map[int32
 		return nil // The gateway sends a new snapshot next. Keep the current view until the snapshot is complete.
 	case *pb.WatchNodesResponse_Snapshot:
 		for _, node := range event.Snapshot.Nodes {
-			snapshot[node.NodeId] = node
+			putNode(snapshot, node)
 		}
 		if !event.Snapshot.Complete {
 			return nil
@@ -98,10 +98,20 @@ func applyMessage(message *pb.WatchNodesResponse, view *View, snapshot map[int32
 	return nil
 }
 
+// putNode stores a live node, or deletes a failed one. The gateway keeps listing a node for a while after its lease
+// expires.
+func putNode(nodes map[int32]*pb.NodeInfo, node *pb.NodeInfo) {
+	if node.Status == "failed" {
+		delete(nodes, node.NodeId)
+	} else {
+		nodes[node.NodeId] = node
+	}
+}
+
 func apply(change *pb.WatchChange, view *View) {
 	switch kind := change.Change.(type) {
 	case *pb.WatchChange_Node:
-		view.Nodes[kind.Node.NodeId] = kind.Node
+		putNode(view.Nodes, kind.Node)
 	case *pb.WatchChange_RemovedNodeId:
 		delete(view.Nodes, kind.RemovedNodeId)
 	case *pb.WatchChange_Leader:

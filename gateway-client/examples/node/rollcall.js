@@ -152,7 +152,7 @@ export class GatewayClient {
 
   /**
    * Yields the cluster's initial state, and then the new state after each change. The state has two fields: `nodes`
-   * is a map keyed by node ID, and `leaderId` is the leader's ID, or 0 if there is no leader.
+   * maps node IDs to the live nodes, and `leaderId` is the leader's ID, or 0 if there is no leader.
    */
   async *watch(signal) {
     let view = {nodes: new Map(), leaderId: 0};
@@ -170,7 +170,7 @@ export class GatewayClient {
             continue; // The gateway sends a new snapshot next. Keep the current view until the snapshot is complete.
           }
           if (message.event === 'snapshot') {
-            message.snapshot.nodes.forEach((node) => snapshot.set(node.nodeId, node));
+            message.snapshot.nodes.forEach((node) => putNode(snapshot, node));
             if (!message.snapshot.complete) {
               continue;
             }
@@ -214,9 +214,18 @@ function isReset(known, reply) {
   return reply.registryId === known.registryId && BigInt(reply.epoch) > BigInt(known.epoch);
 }
 
+/** Stores a live node, or deletes a failed one. The gateway keeps listing a node for a while after its lease expires. */
+function putNode(nodes, node) {
+  if (node.status === 'failed') {
+    nodes.delete(node.nodeId);
+  } else {
+    nodes.set(node.nodeId, node);
+  }
+}
+
 function apply(change, view) {
   if (change.change === 'node') {
-    view.nodes.set(change.node.nodeId, change.node);
+    putNode(view.nodes, change.node);
   } else if (change.change === 'removedNodeId') {
     view.nodes.delete(change.removedNodeId);
   } else if (change.change === 'leader') {

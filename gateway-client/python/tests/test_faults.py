@@ -10,6 +10,7 @@ import shutil
 import socket
 import subprocess
 import threading
+from unittest import mock
 
 from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, untrusted_files, needs
 from rollcall import GatewayClient, GatewayError, SessionState
@@ -119,6 +120,7 @@ class FaultTest(GatewayCase):
             self.client(1, self.shared().target).register("10.0.0.1", 70000)
         self.assertTrue(raised.exception.needs_intervention)
 
+    @mock.patch("rollcall._backoff._LONG_BACKOFF", 600)  # Only the changed file can trigger a retry in time.
     def test_permanent_session_failure_is_reported_once_and_retried_when_a_file_changes(self):
         relay = self.relay(self.shared())
         listener = RecordingListener()

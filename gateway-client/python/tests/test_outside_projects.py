@@ -12,7 +12,7 @@ import tempfile
 import threading
 from pathlib import Path
 
-from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, needs
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, interruptible, needs
 
 CLIENTS = ROOT / "gateway-client"
 CLIENT_GUIDE = ROOT / "docs" / "guides" / "writing-a-client.md"
@@ -39,18 +39,18 @@ class OutsideProjectTest(GatewayCase):
         (self.directory / "dev-certs").mkdir()
         (self.directory / "dev-certs" / "gateway").symlink_to(self.files.certs / "gateway")
         (self.directory / "dev-certs" / "alpha").symlink_to(self.files.certs / self.namespace)
+        # Node 3 stops sending heartbeats now, so that its lease expires while the example is built and first run.
+        self.client(3, self.shared(SHORT_LEASES).target).register("10.0.0.3", 5000).close(remove=False)
 
     def run_in_project(self, commands):
         subprocess.run(["bash", "-euc", commands], cwd=self.directory, check=True, stdout=subprocess.DEVNULL)
 
-    def assert_joins_watches_and_leaves(self, commands):
-        """Runs an example's shell commands, and asserts that its node joins, sees membership changes, and leaves.
+    def start_example(self, commands, target):
+        """Runs an example's shell commands, and returns its process and a list that collects its output.
 
         The last command must start node 1 and keep running until it is interrupted.
         """
-        gateway = self.shared()
-        relay = self.relay(gateway)
-        *before, last = commands.strip().replace("localhost:8090", relay.target).splitlines()
+        *before, last = commands.strip().replace("localhost:8090", target).splitlines()
         command = ["bash", "-euc", "\n".join([*before, f"exec {last}"])]
         node = subprocess.Popen(
             command, cwd=self.directory, stdout=subprocess.PIPE, text=True, preexec_fn=interruptible
@@ -60,6 +60,21 @@ class OutsideProjectTest(GatewayCase):
         reader.start()
         for cleanup in (node.stdout.close, reader.join, node.wait, node.kill):  # Cleanups run in reverse order.
             self.addCleanup(cleanup)
+        return node, lines
+
+    def assert_omits_failed_nodes(self, commands):
+        gateway = self.shared(SHORT_LEASES)
+        stats = self.operator(gateway).stats
+        eventually(lambda: stats().failed_nodes == 1, "the lease of node 3 has expired")
+        _, lines = self.start_example(commands, gateway.target)
+        eventually(lambda: any(line.startswith("members:") for line in lines), "the member list")
+        self.assertRegex(next(line for line in lines if line.startswith("members:")), r"members: \[?1?\]?;")
+
+    def assert_joins_watches_and_leaves(self, commands):
+        """Asserts that an example's node joins, sees membership changes, and leaves."""
+        gateway = self.shared()
+        relay = self.relay(gateway)
+        node, lines = self.start_example(commands, relay.target)
 
         def await_line(expected):
             eventually(lambda: any(re.match(expected, line) for line in lines), f"{expected} in {lines}")
@@ -83,16 +98,20 @@ class OutsideProjectTest(GatewayCase):
         """Runs the README's example. There is no build step, because scripts/test has installed the client."""
         (program,) = code_blocks(CLIENTS / "python" / "README.md", "Use")
         (self.directory / "join.py").write_text(program)
-        self.assert_joins_watches_and_leaves(f"{sys.executable} join.py localhost:8090 dev-certs/alpha/node-1")
+        run = f"{sys.executable} join.py localhost:8090 dev-certs/alpha/node-1"
+        self.assert_joins_watches_and_leaves(run)
+        self.assert_omits_failed_nodes(run)
 
     @needs("nodejs npm", "node", "npm")
     def test_node(self):
         build, run = code_blocks(CLIENT_GUIDE, "Node.js")
         self.run_in_project(build)
         self.assert_joins_watches_and_leaves(run)
+        self.assert_omits_failed_nodes(run)
 
     @needs(GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc")
     def test_go(self):
         _, build, run = code_blocks(CLIENT_GUIDE, "Go")
         self.run_in_project(build)
         self.assert_joins_watches_and_leaves(run)
+        self.assert_omits_failed_nodes(run)

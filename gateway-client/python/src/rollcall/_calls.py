@@ -3,13 +3,14 @@
 import logging
 import threading
 import time
-from typing import Any, Callable, Iterator, List, Optional
+from typing import Any, Callable, Iterator, List, Optional, Set
 
 import grpc
 
 from ._connections import Connection, Connections, address
 from ._diagnosis import diagnose
 from ._errors import GatewayError
+from ._hosts import Endpoint
 from ._model import Revision
 from .v1 import gateway_pb2 as pb
 
@@ -17,6 +18,8 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
+# An attempt gets at least a third of the remaining time, so that many addresses do not make every attempt short.
+_MAX_SHARES = 3
 
 
 class Method:
@@ -65,31 +68,43 @@ class Calls:
             self._observers.remove(observer)
 
     def call(self, method: Method, request: Any, timeout: Optional[float] = None) -> Any:
-        """Makes a unary call and returns the reply. Tries each address until one is reachable. Raises GatewayError."""
+        """Makes a unary call and returns the reply. Raises GatewayError.
+
+        Tries each address until one responds, and divides the remaining time among the untried addresses. The request
+        must therefore be safe to repeat.
+        """
         deadline = time.monotonic() + (self.timeout if timeout is None else timeout)
+        tried: Set[Endpoint] = set()
         failures: List[GatewayError] = []
         while True:
             with self.connections.preferred() as connection:
+                if connection.endpoint in tried:
+                    raise _combine_failures(failures)
                 try:
                     reply = _unary(connection, method)(
                         request,
-                        timeout=max(0.001, deadline - time.monotonic()),
+                        timeout=self.share(deadline, connection, tried),
                         metadata=connection.metadata(method.needs_token),
                     )
                 except grpc.RpcError as e:
                     was_retired = connection.is_retired
                     failure = self.record_failure(connection, e)
-                    if failure.code != "UNAVAILABLE":
+                    if failure.code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
                         raise failure from e
-                    if was_retired:
-                        # The client itself closed this connection, so retry without counting the address as failed.
-                        continue
-                    failures.append(failure)
-                    if len(failures) >= len(self.connections):
-                        raise _combine_failures(failures) from e
+                    failure.__cause__ = e
+                    if not was_retired:  # If the client itself closed the connection, the address has not failed.
+                        tried.add(connection.endpoint)
+                        failures.append(failure)
+                    if time.monotonic() >= deadline:
+                        raise _combine_failures(failures or [failure]) from e
                 else:
                     self.record_reply(connection, reply)
                     return reply
+
+    def share(self, deadline: float, connection: Connection, tried: Set[Endpoint]) -> float:
+        """Returns the seconds that an attempt on the connection may use. ``deadline`` is a ``time.monotonic`` value."""
+        untried = self.connections.count_untried(connection, tried, (deadline - time.monotonic()) / _MAX_SHARES)
+        return max(0.001, (deadline - time.monotonic()) / min(untried, _MAX_SHARES))
 
     def _is_healthy(self, connection: Connection) -> bool:
         connection.begin_call()
@@ -160,11 +175,13 @@ class Calls:
         so timeouts may be the only sign that the connection is broken.
         """
         connection.missed_deadlines += 1
-        self.connections.fail_over_from(connection, is_dead=connection.missed_deadlines >= _MAX_MISSED_DEADLINES)
+        is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES
+        self.connections.fail_over_from(connection, is_dead, has_timed_out=True)
 
     def _with_diagnosis(self, connection: Connection, failure: GatewayError) -> GatewayError:
-        host, port = address(connection.target)
-        fault = diagnose(host, port, self.connections.credentials, self.connections.server_name)
+        host, port = address(connection.endpoint.address)
+        name = self.connections.server_name or address(connection.endpoint.target)[0]
+        fault = diagnose(host, port, self.connections.credentials, name)
         if fault is None:
             return failure
         return GatewayError(fault.text, failure.code, None, failure.retry_after, fault.is_transient)
@@ -177,14 +194,13 @@ def _unary(connection: Connection, method: Method) -> Any:
 
 
 def _combine_failures(failures: List[GatewayError]) -> GatewayError:
-    """Combines the errors from all addresses into one error, which is transient if any of them is transient."""
+    """Combines the errors from all addresses into one error that has all their messages.
+
+    The other attributes come from one of the errors. A transient error is preferred, then the longest retry delay, and
+    then a timeout, because a write that timed out may have been applied.
+    """
     if len(failures) == 1:
         return failures[0]
-    delays = [failure.retry_after for failure in failures if failure.retry_after is not None]
-    return GatewayError(
-        "; ".join(dict.fromkeys(str(failure) for failure in failures)),
-        "UNAVAILABLE",
-        failures[-1].reason,
-        min(delays) if len(delays) == len(failures) else None,
-        any(failure.is_transient for failure in failures),
-    )
+    best = max(reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED"))
+    message = "; ".join(dict.fromkeys(str(failure) for failure in failures))
+    return GatewayError(message, best.code, best.reason, best.retry_after, best.is_transient)

@@ -12,6 +12,7 @@ import grpc
 
 from ._credentials import Credentials, Identity, TlsMaterial, Token
 from ._errors import CredentialsError, GatewayError
+from ._hosts import Endpoint, HostAddresses
 
 _log = logging.getLogger("rollcall")
 
@@ -71,8 +72,9 @@ class Connection:
     breaks, the connection is *retired*: it gets no new calls, and closes once its unary calls have completed.
     """
 
-    def __init__(self, target: str, channel: grpc.Channel, token: Token) -> None:
-        self.target = target
+    def __init__(self, endpoint: Endpoint, channel: grpc.Channel, token: Token) -> None:
+        self.endpoint = endpoint
+        self.target = str(endpoint)
         self.channel = channel
         self.has_responded = False
         self.missed_deadlines = 0
@@ -148,8 +150,12 @@ class Connections:
         self._material = credentials.read()
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
-        self._open: Dict[str, Connection] = {}
+        self._hosts = {target: HostAddresses(target, *address(target)) for target in targets}
+        self._open: Dict[Endpoint, Connection] = {}
         self._preferred = 0
+        # The IP addresses of the preferred host name that have not failed yet. The last one is in use, because gRPC has
+        # most likely been waiting for the first. The list is empty unless a call to the host name has timed out.
+        self._alternatives: List[Endpoint] = []
         self._reported_stamp: Optional[object] = None
         self._failback_timer: Optional[threading.Timer] = None
         self._is_closed = False
@@ -195,8 +201,22 @@ class Connections:
         """Sets the function that tests whether the first-choice address has recovered after a failover."""
         self._health_check = health_check
 
-    def __len__(self) -> int:
-        return len(self._targets)
+    def count_untried(self, connection: Connection, tried: Set[Endpoint], lookup_timeout: float) -> int:
+        """Returns the number of addresses that a call can still try, counting the given connection's address.
+
+        If the first lookup of the connection's host name is in progress, waits for up to ``lookup_timeout`` seconds.
+        """
+        self._hosts[connection.endpoint.target].await_first_lookup(lookup_timeout)
+        with self._lock:
+            endpoints = set(self._alternatives)
+        for target, host in self._hosts.items():
+            if Endpoint(target, target) not in tried:
+                endpoints.update([Endpoint(target, target), *host.alternatives()])
+        return len(endpoints - tried | {connection.endpoint})
+
+    def _preferred_endpoint(self) -> Endpoint:
+        target = self._targets[self._preferred]
+        return self._alternatives[-1] if self._alternatives else Endpoint(target, target)
 
     def preferred(self) -> Connection:
         """Returns the connection for the next call, to be used in a ``with`` block. Raises ValueError after close()."""
@@ -205,7 +225,7 @@ class Connections:
             if self._is_closed:
                 raise ValueError("the client is closed")
             retired = self._reload_credentials()
-            connection = self._connection_to(self._targets[self._preferred])
+            connection = self._connection_to(self._preferred_endpoint())
             connection.begin_call()
         for old in retired:
             old.retire()
@@ -244,36 +264,47 @@ class Connections:
         self._open = {}
         return retired
 
-    def _connection_to(self, target: str) -> Connection:
-        if target not in self._open:
-            self._open[target] = Connection(target, self._new_channel(target), self._token)
-        return self._open[target]
+    def _connection_to(self, endpoint: Endpoint) -> Connection:
+        if endpoint not in self._open:
+            self._hosts[endpoint.target].refresh()
+            self._open[endpoint] = Connection(endpoint, self._new_channel(endpoint), self._token)
+        return self._open[endpoint]
 
-    def _new_channel(self, target: str) -> grpc.Channel:
+    def _new_channel(self, endpoint: Endpoint) -> grpc.Channel:
         material: TlsMaterial = self._material
         options: List[Tuple[str, object]] = list(_OPTIONS)
-        if self._server_name:
-            options.append(("grpc.ssl_target_name_override", self._server_name))
+        if self._server_name or endpoint.is_resolved:
+            options.append(("grpc.ssl_target_name_override", self._server_name or address(endpoint.target)[0]))
         return grpc.secure_channel(
-            target,
+            endpoint.address,
             grpc.ssl_channel_credentials(material.ca_certificates, material.key, material.certificate),
             options,
         )
 
-    def fail_over_from(self, connection: Connection, is_dead: bool) -> None:
+    def fail_over_from(self, connection: Connection, is_dead: bool, has_timed_out: bool = False) -> None:
         """Switches to the next address, unless another caller has already failed over from this connection.
+
+        After a timeout at a host name with several IP addresses, those addresses come before the next target.
 
         If ``is_dead`` is true, the connection is also discarded, so that the next call to its address opens a new
         channel. Reusing the channel would be slow, because grpcio 1.51 takes many seconds to reconnect, whatever the
         backoff settings. By default, grpcio resolves a channel's host name at most once every 30 s.
         """
+        failed = connection.endpoint
         with self._lock:
-            if self._open.get(self._targets[self._preferred]) is connection:
-                self._preferred = (self._preferred + 1) % len(self._targets)
-                self._schedule_failback()
-            is_dead = is_dead and self._open.get(connection.target) is connection
+            if self._open.get(self._preferred_endpoint()) is connection:
+                if failed.is_resolved:
+                    self._alternatives.pop()
+                    is_dead = True  # The address may have left the DNS record, in which case it is never used again.
+                elif has_timed_out:
+                    self._alternatives = self._hosts[failed.target].alternatives()
+                if not self._alternatives:
+                    self._preferred = (self._preferred + 1) % len(self._targets)
+                    self._schedule_failback()
+                self._hosts[failed.target].refresh()
+            is_dead = is_dead and self._open.get(failed) is connection
             if is_dead:
-                del self._open[connection.target]
+                del self._open[failed]
         if is_dead:
             connection.retire()
 
@@ -290,13 +321,14 @@ class Connections:
             self._failback_timer = None
             if self._is_closed or self._preferred == 0:
                 return
-            primary = self._connection_to(self._targets[0])
+            primary = self._connection_to(Endpoint(self._targets[0], self._targets[0]))
         is_healthy = self._health_check(primary)
         previous: Optional[Connection] = None
         with self._lock:
             if is_healthy and not self._is_closed:
-                previous = self._open.pop(self._targets[self._preferred], None) if self._preferred else None
-                self._preferred = 0
+                if self._preferred != 0:
+                    previous = self._open.pop(self._preferred_endpoint(), None)
+                    self._preferred, self._alternatives = 0, []
             else:
                 self._schedule_failback()
         if previous is not None:
@@ -315,3 +347,5 @@ class Connections:
         for connection in connections:
             connection.retire()
             connection.channel.close()
+        for host in self._hosts.values():
+            host.close()

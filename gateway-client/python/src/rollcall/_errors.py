@@ -4,6 +4,7 @@ from pathlib import Path
 from typing import Any, Dict, Optional, Tuple
 
 import grpc
+from google.protobuf.message import DecodeError
 
 from .v1 import refusal_pb2
 
@@ -90,6 +91,6 @@ def _reason(error: grpc.RpcError) -> Optional[str]:
         for detail in refusal_pb2.Status.FromString(details).details:
             if detail.type_url.endswith("/google.rpc.ErrorInfo"):
                 return refusal_pb2.ErrorInfo.FromString(detail.value).reason or None
-    except ValueError:  # The details are malformed. The status code and message still describe the error.
+    except (DecodeError, ValueError):  # The details are malformed. The status code and message still describe the error.
         return None
     return None

@@ -63,7 +63,7 @@ class Node:
     @property
     def is_live(self) -> bool:
         """Whether the node still holds a lease, that is, the gateway has not declared it failed."""
-        return self.status in ("active", "suspected", "joining", "leaving")
+        return self.status != "failed"
 
     @property
     def address(self) -> str:

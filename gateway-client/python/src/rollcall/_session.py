@@ -9,8 +9,9 @@ import threading
 import time
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import Callable, List, Mapping, Optional, Sequence, Set, Tuple, Union
+from typing import Callable, List, Mapping, Optional, Sequence, Set, Tuple
 
+from ._backoff import INITIAL_BACKOFF, Failure, needs_intervention, retry_delay
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, UPDATE_LEADER, Calls
 from ._description import NodeDescription
 from ._errors import CredentialsError, GatewayError
@@ -21,17 +22,11 @@ from .v1 import gateway_pb2 as pb
 _log = logging.getLogger("rollcall")
 
 _MAX_REGISTER_BACKOFF = 5.0
-_INITIAL_BACKOFF = 0.25
 _MIN_CALL_TIMEOUT = 1.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
-# The retry delay, in seconds, for failures that need intervention, such as an expired certificate. The session retries
-# earlier if the credential files change.
-_LONG_BACKOFF = 300.0
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
 _CERTIFICATE_WARNING_SECONDS = 86_400.0
-
-Failure = Union[GatewayError, CredentialsError]
 
 
 class SessionState(enum.Enum):
@@ -53,6 +48,9 @@ class SessionListener:
 
     Callbacks run on the session's thread, or on the thread whose call caused the event. Callbacks must return quickly,
     because a running callback delays heartbeats. If a callback raises, the exception is logged and then ignored.
+
+    On the session's thread, this includes SystemExit, because ``sys.exit`` would terminate only that thread. On the
+    caller's thread, SystemExit and KeyboardInterrupt propagate to the caller; ``register`` first removes the node.
     """
 
     def registered(self, registration: Registration) -> None:
@@ -310,6 +308,10 @@ class NodeSession:
                 _log.info("Node %s could not register; retrying in %.1f s: %s", self._node_id, delay, e)
                 time.sleep(delay)
                 call_timeout = max(_MIN_CALL_TIMEOUT, min(self._calls.timeout, give_up_at - time.monotonic()))
+            except BaseException:
+                # If the listener exited or was interrupted, the node is registered, but no thread will renew its lease.
+                self.close(remove=self._registration is not None)
+                raise
         self._calls.add_observer(self._on_revision)
         self._thread.start()
 
@@ -484,7 +486,7 @@ class NodeSession:
         """Schedules an early heartbeat, which opens a new stream. Runs on the stream's reader thread."""
         if self._state is SessionState.REGISTERED:
             self._honor_retry_delay(cause)
-            self._schedule(min(_INITIAL_BACKOFF * random.uniform(0.2, 1.0), self.heartbeat_interval))
+            self._schedule(min(INITIAL_BACKOFF * random.uniform(0.2, 1.0), self.heartbeat_interval))
 
     def _on_failure(self, cause: Failure, stamp: object) -> None:
         """Reports a failure and schedules a retry.
@@ -498,12 +500,11 @@ class NodeSession:
             self._reported_errors.add(str(cause))
             _log.warning("A call from node %s to the gateway failed; retrying: %s", self._node_id, cause)
             self._notify(lambda: self._listener.connection_lost(cause))
-        if isinstance(cause, GatewayError) and not cause.needs_intervention:
-            self._honor_retry_delay(cause)
-            self._schedule(self._backoff(cause, self.heartbeat_interval))
-        else:
+        if needs_intervention(cause):
             self._stamp_at_fault = stamp
-            self._schedule(_LONG_BACKOFF * random.uniform(0.8, 1.2))
+        if isinstance(cause, GatewayError):
+            self._honor_retry_delay(cause)
+        self._schedule(self._backoff(cause, self.heartbeat_interval))
 
     def _on_response(self) -> None:
         self._failures = 0
@@ -534,7 +535,9 @@ class NodeSession:
     def _notify(self, callback: Callable[[], None]) -> None:
         try:
             callback()
-        except Exception:  # pylint: disable=broad-except
+        except BaseException as e:  # pylint: disable=broad-except
+            if not isinstance(e, Exception) and threading.current_thread() is not self._thread:
+                raise
             _log.exception("The session listener of node %s raised an exception; the session continues", self._node_id)
 
     def _transition_to(self, state: SessionState) -> bool:
@@ -558,14 +561,11 @@ class NodeSession:
             with self._wake:
                 self._retry_not_before = max(self._retry_not_before, time.monotonic() + refusal.retry_after)
 
-    def _backoff(self, failure: GatewayError, max_delay: float) -> float:
-        """Returns the seconds to wait before the next retry, using exponential backoff with jitter.
-
-        The result is never shorter than the retry delay that the gateway requested.
-        """
-        delay: float = min(max_delay, _INITIAL_BACKOFF * 2 ** min(self._failures, 20)) * random.uniform(0.5, 1.0)
+    def _backoff(self, failure: Failure, max_backoff: float) -> float:
+        """Counts a failure, and returns the seconds to wait before the next retry."""
+        lease = float("inf") if self._registration is None else self._registration.node_timeout
         self._failures += 1
-        return max(delay, failure.retry_after or 0.0)
+        return retry_delay(failure, self._failures - 1, max_backoff, lease)
 
     def _call_timeout(self) -> float:
         """Returns the timeout of a background call, in seconds.

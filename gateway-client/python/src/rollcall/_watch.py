@@ -1,7 +1,8 @@
 """Watches a namespace: maintains an up-to-date view of it, and yields each change."""
 
+import functools
+import itertools
 import logging
-import random
 import threading
 import time
 from dataclasses import dataclass, replace
@@ -10,27 +11,29 @@ from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
 
 import grpc
 
+from ._backoff import Failure, needs_intervention, retry_delay
 from ._calls import Calls
+from ._connections import Connection
 from ._errors import CredentialsError, GatewayError
 from ._model import Node, Revision, conflict_text
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
-_INITIAL_BACKOFF = 0.25
 _MAX_BACKOFF = 10.0
-_LONG_BACKOFF = 300.0
 
 
 @dataclass(frozen=True)
 class ClusterView:
     """The state of the namespace at one revision.
 
+    ``nodes`` holds the live nodes. ``all_nodes`` also holds failed nodes that the gateway has not removed yet.
+
     ``leader_id`` and ``bootstrap_node_id`` are 0 if there is no such node. ``is_bootstrapped`` is true once the choice
     of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which the gateway
     last confirmed that this state is current.
     """
 
-    nodes: Mapping[int, Node]
+    all_nodes: Mapping[int, Node]
     leader_id: int
     term: int
     conflict: Optional[str]
@@ -38,6 +41,11 @@ class ClusterView:
     is_bootstrapped: bool
     revision: Revision
     confirmed_at: datetime
+
+    @functools.cached_property
+    def nodes(self) -> Mapping[int, Node]:
+        """The live nodes by id. A suspected node is live, and a failed node is not."""
+        return {node_id: node for node_id, node in self.all_nodes.items() if node.is_live}
 
     @property
     def leader(self) -> Optional[Node]:
@@ -57,8 +65,8 @@ class Change:
     """A change to the namespace.
 
     ``kind`` is one of "snapshot", "node", "removed", "leader" or "bootstrap". If the kind is "node", the field ``node``
-    holds the node that joined or changed. If the kind is "removed", ``node_id`` identifies the removed node. ``view``
-    is the state after the change.
+    holds the node that joined, changed or failed. If the kind is "removed", ``node_id`` identifies the removed node.
+    ``view`` is the state after the change.
     """
 
     kind: str
@@ -115,43 +123,45 @@ class ClusterWatch:
         self.close()
 
     def __iter__(self) -> Iterator[Change]:
+        try:
+            yield from self._follow()
+        finally:
+            # This also runs if the caller's loop breaks or raises. The view then stops advancing.
+            self._disconnect_reason = "the watch is closed" if self._closed.is_set() else "the iteration has stopped"
+
+    def _follow(self) -> Iterator[Change]:
         failures = 0
         can_resume = True
         while not self._closed.is_set():
-            max_delay = _MAX_BACKOFF
+            cause: Failure
             stamp = self._calls.connections.credentials.stamp_with_token()
             try:
-                for change in self._read_stream(can_resume):
+                for change in self._read_stream(can_resume, is_retry=failures > 0):
                     failures, can_resume, self._disconnect_reason = 0, True, None
                     if change is not None:
                         yield change
                         self._calls.connections.require_own_process()
-                cause = "the gateway closed the stream"
+                cause = GatewayError("the gateway closed the stream", "UNAVAILABLE")
             except _GapError as e:
                 can_resume = False
-                cause = f"the watch stream is inconsistent ({e}); requesting a new snapshot"
-            except GatewayError as e:
-                cause = str(e)
-                if e.needs_intervention:
-                    max_delay, failures = _LONG_BACKOFF, 20
-                max_delay = max(max_delay, e.retry_after or 0.0)
-            except CredentialsError as e:
-                cause, max_delay, failures = str(e), _LONG_BACKOFF, 20
+                cause = GatewayError(f"the watch stream is inconsistent ({e}); requesting a new snapshot", "DATA_LOSS")
+            except (GatewayError, CredentialsError) as e:
+                cause = e
             if not self._closed.is_set():
-                if cause != self._disconnect_reason:
+                if str(cause) != self._disconnect_reason:
                     _log.info("The watch is disconnected from the gateway; retrying: %s", cause)
-                self._disconnect_reason = cause
-                self._sleep(min(max_delay, _INITIAL_BACKOFF * 2 ** min(failures, 20)) * random.uniform(0.5, 1.0), stamp)
+                self._disconnect_reason = str(cause)
+                self._sleep(retry_delay(cause, failures, _MAX_BACKOFF), stamp if needs_intervention(cause) else None)
                 failures += 1
 
-    def _sleep(self, seconds: float, stamp: object) -> None:
-        """Sleeps for the given time, but returns early if the watch is closed or the credential files change."""
+    def _sleep(self, seconds: float, stamp: Optional[object]) -> None:
+        """Sleeps until the time elapses, the watch is closed, or the credential files stop matching a given stamp."""
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and not self._closed.wait(min(1.0, max(0.0, deadline - time.monotonic()))):
-            if self._calls.connections.credentials.stamp_with_token() != stamp:
+            if stamp is not None and self._calls.connections.credentials.stamp_with_token() != stamp:
                 return
 
-    def _read_stream(self, can_resume: bool) -> Iterator[Optional[Change]]:
+    def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[Optional[Change]]:
         """Yields the changes from one stream until the stream closes. Yields None for a message without a change."""
         previous_view = self._view if can_resume else None
         request = pb.WatchNodesRequest()
@@ -161,6 +171,11 @@ class ClusterWatch:
             request.branch = previous_view.revision.branch
         builder = _ViewBuilder(previous_view)
         with self._calls.connections.preferred() as connection:
+            # Leave an unresponsive address quickly at first. During an outage, wait for the whole timeout, so that the
+            # watch can also start if every gateway is slow.
+            timeout = self._calls.timeout
+            if not is_retry:
+                timeout = self._calls.share(time.monotonic() + timeout, connection, set())
             stream = self._calls.watch(connection, request)
             with self._lock:
                 self._stream = stream
@@ -168,7 +183,7 @@ class ClusterWatch:
             try:
                 if self._closed.is_set():
                     stream.cancel()
-                for message in stream:
+                for message in self._messages(stream, connection, timeout):
                     changes = builder.apply(message)
                     self._calls.record_reply(connection, message)
                     if builder.view is not None:
@@ -186,6 +201,32 @@ class ClusterWatch:
                     connection.untrack_stream(stream)
                     with self._lock:
                         self._stream = None
+
+    def _messages(self, stream: Any, connection: Connection, timeout: float) -> Iterator[pb.WatchNodesResponse]:
+        """Yields the stream's messages. Raises GatewayError if the first one does not arrive within the timeout."""
+        timed_out = threading.Event()
+
+        def cancel() -> None:
+            timed_out.set()
+            stream.cancel()
+
+        timer = threading.Timer(timeout, cancel)
+        timer.name, timer.daemon = "rollcall-watch-timeout", True
+        timer.start()
+        try:
+            first = list(itertools.islice(stream, 1))
+        except grpc.RpcError:
+            if not timed_out.is_set():
+                raise
+        finally:
+            timer.cancel()
+            timer.join()
+        if timed_out.is_set():
+            self._calls.record_missed_deadline(connection)
+            message = f"gateway {connection.target}: no response to a watch within {timeout:.2g} s"
+            raise GatewayError(message, "DEADLINE_EXCEEDED")
+        yield from first
+        yield from stream
 
 
 class _ViewBuilder:
@@ -279,10 +320,11 @@ def _apply_change(
     view = replace(view, revision=revision, confirmed_at=now)
     if kind == "node":
         node = Node.of(message.node)
-        view = replace(view, nodes={**view.nodes, node.id: node})
+        view = replace(view, all_nodes={**view.all_nodes, node.id: node})
         return view, Change("node", view, node=node)
     if kind == "removed_node_id":
-        view = replace(view, nodes={key: node for key, node in view.nodes.items() if key != message.removed_node_id})
+        remaining = {key: node for key, node in view.all_nodes.items() if key != message.removed_node_id}
+        view = replace(view, all_nodes=remaining)
         return view, Change("removed", view, node_id=message.removed_node_id)
     if kind == "leader":
         view = replace(

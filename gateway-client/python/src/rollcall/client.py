@@ -37,7 +37,7 @@ class GatewayClient:
     ``credentials`` is a directory with ``cert.pem``, ``key.pem``, ``ca.pem`` and ``token.jwt``, or a
     :class:`Credentials` object. The files are reloaded when they change. ``server_name`` is the name in the gateway's
     certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline of each
-    call in seconds (0.1 to 300), including failover.
+    call in seconds (0.1 to 300), including failover. If there are several addresses, each attempt gets a share of it.
 
     This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
     or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.
@@ -157,10 +157,10 @@ class GatewayClient:
         """Starts the next epoch, so that the cluster can be bootstrapped again. Requires an operator certificate.
 
         If ``force`` is true, the reset happens even while nodes are running. ``epoch`` is the epoch to end, or 0 for
-        whichever epoch is current. Specifying the epoch makes the call safe to repeat, because a repeated call cannot
-        end a second epoch.
+        the epoch that the gateway currently reports. A repeated request cannot end a second epoch, and fails with the
+        reason EPOCH_MISMATCH.
         """
-        request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch)
+        request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch or self.stats().revision.epoch)
         return Revision.of(self._calls.call(RESET_BOOTSTRAP, request))
 
     def _forget(self, resource: Any) -> None:

@@ -283,10 +283,12 @@ class _LegacyListener(SessionListener):
         self._owner = owner
 
     def connection_lost(self, cause: Exception) -> None:
-        if self._owner.on_heartbeat_failure is not None:
-            self._owner.on_heartbeat_failure(str(cause))
-        if self._owner.on_connection_lost is not None:
-            self._owner.on_connection_lost(cause)
+        try:
+            if self._owner.on_heartbeat_failure is not None:
+                self._owner.on_heartbeat_failure(str(cause))
+        finally:  # The second callback runs even if the first one raises.
+            if self._owner.on_connection_lost is not None:
+                self._owner.on_connection_lost(cause)
 
     def replaced(self) -> None:
         self._on_session_end("another process registered as this node")

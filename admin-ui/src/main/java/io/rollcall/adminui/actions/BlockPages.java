@@ -105,7 +105,7 @@ public final class BlockPages {
         return new ActionForm(
                         "Unblock " + block.certificate().description() + "?",
                         List.of(
-                                "The certificate will be accepted again. Its holder may take up to five minutes to reconnect.",
+                                "The certificate will be accepted again. Its holder may take up to 30 seconds to reconnect.",
                                 block.by() + " blocked this certificate at " + Formats.timestamp(block.at()) + ": "
                                         + block.reason()),
                         "Unblock certificate",

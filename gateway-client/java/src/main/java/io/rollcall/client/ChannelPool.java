@@ -7,12 +7,18 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.HealthCheckResponse;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -22,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Holds one gRPC channel for each configured gateway address. Calls use the preferred address until it fails, at which
  * point the next address becomes preferred. About five minutes after such a failover, the pool probes the first
  * (primary) address. If the primary responds, the pool switches back to it.
+ *
+ * <p>If a call to a host name with several IP addresses times out, the pool tries those addresses individually before
+ * it moves to the next configured address. See {@link HostAddresses}.
  *
  * <p>When the credentials change, new calls use new connections, and the old connections close after their last call.
  * Thread-safe: mutable state is guarded by {@code this}.
@@ -37,8 +46,14 @@ final class ChannelPool implements AutoCloseable {
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
     private final Map<Target, ServerChannel> channels = new HashMap<>();
+    private final Map<Target, HostAddresses> hosts = new HashMap<>();
     private @Nullable Dialer current;
     private int preferred;
+    /**
+     * The IP addresses of the preferred host name that have not failed yet, starting with the address in use. Empty
+     * unless a call to the host name has timed out.
+     */
+    private final Deque<Target> alternatives = new ArrayDeque<>();
     /**
      * The time of the next probe of the primary address, as a {@code nanoTime} value. Used only after a failover to
      * another address.
@@ -57,7 +72,7 @@ final class ChannelPool implements AutoCloseable {
             Supplier<? extends Dialer> dialers,
             Supplier<List<String>> stamps,
             RandomGenerator random) {
-        this(targets, dialers, stamps, random, System::nanoTime);
+        this(targets, dialers, stamps, random, System::nanoTime, Target::resolve, SharedThreads.INSTANCE);
     }
 
     ChannelPool(
@@ -65,12 +80,15 @@ final class ChannelPool implements AutoCloseable {
             Supplier<? extends Dialer> dialers,
             Supplier<List<String>> stamps,
             RandomGenerator random,
-            LongSupplier nanoClock) {
+            LongSupplier nanoClock,
+            Function<Target, List<Target>> resolver,
+            Executor lookups) {
         this.targets = List.copyOf(targets);
         this.dialers = dialers;
         this.stamps = stamps;
         this.random = random;
         this.nanoClock = nanoClock;
+        targets.forEach(target -> hosts.put(target, new HostAddresses(() -> resolver.apply(target), lookups)));
     }
 
     /** Returns a value that changes whenever a credential file changes. */
@@ -99,19 +117,67 @@ final class ChannelPool implements AutoCloseable {
             channels.clear();
             current = dialer;
         }
-        return channelTo(targets.get(preferred));
+        return channelTo(preferredTarget());
+    }
+
+    private Target preferredTarget() {
+        return alternatives.isEmpty() ? targets.get(preferred) : alternatives.getFirst();
     }
 
     /**
-     * Fails over from {@code server} to the next address in the list. Does nothing if {@code server} is no longer the
-     * preferred channel, for example because another thread has already failed over.
+     * Returns the number of addresses that a call can still try, counting {@code server}.
+     *
+     * @param tried the addresses at which the call has already failed
+     * @param lookupTimeout how long to wait if the first lookup of the server's host name is still in progress
      */
-    synchronized void failOverFrom(ServerChannel server) {
-        if (channels.get(targets.get(preferred)) == server) {
-            if (preferred == 0) {
-                scheduleProbe();
+    int countUntried(ServerChannel server, Set<Target> tried, Duration lookupTimeout) {
+        hostOf(server.target()).awaitFirstLookup(lookupTimeout);
+        Set<Target> untried = new HashSet<>();
+        synchronized (this) {
+            untried.addAll(alternatives);
+        }
+        for (Target target : targets) {
+            if (!tried.contains(target)) {
+                untried.add(target);
+                untried.addAll(hostOf(target).alternatives());
             }
-            preferred = (preferred + 1) % targets.size();
+        }
+        untried.removeAll(tried);
+        untried.add(server.target());
+        return untried.size();
+    }
+
+    private HostAddresses hostOf(Target target) {
+        return Objects.requireNonNull(hosts.get(new Target(target.address())));
+    }
+
+    /**
+     * Fails over from {@code server} to the next address. Does nothing if {@code server} is no longer the preferred
+     * channel, for example because another thread has already failed over.
+     */
+    void failOverFrom(ServerChannel server, boolean hasTimedOut) {
+        Target failed = server.target();
+        synchronized (this) {
+            if (channels.get(preferredTarget()) != server) {
+                return;
+            }
+            if (failed.isResolved()) {
+                alternatives.removeFirst();
+                channels.remove(failed);
+            } else if (hasTimedOut) {
+                // Use the reverse order, because gRPC has most likely been waiting for the first address.
+                hostOf(failed).alternatives().forEach(alternatives::addFirst);
+            }
+            if (alternatives.isEmpty()) {
+                if (preferred == 0) {
+                    scheduleProbe();
+                }
+                preferred = (preferred + 1) % targets.size();
+            }
+        }
+        hostOf(failed).refresh();
+        if (failed.isResolved()) {
+            server.retire(); // The address may have left the DNS record, in which case it is never used again.
         }
     }
 
@@ -167,7 +233,8 @@ final class ChannelPool implements AutoCloseable {
             if (!isServing) {
                 scheduleProbe();
             } else if (preferred != 0 && !closed) {
-                previous = channels.remove(targets.get(preferred));
+                previous = channels.remove(preferredTarget());
+                alternatives.clear();
                 preferred = 0;
             }
         }
@@ -178,11 +245,10 @@ final class ChannelPool implements AutoCloseable {
 
     private ServerChannel channelTo(Target target) {
         Dialer dialer = Objects.requireNonNull(current, "preferred() must be called first");
-        return channels.computeIfAbsent(target, address -> new ServerChannel(address, dialer));
-    }
-
-    int size() {
-        return targets.size();
+        return channels.computeIfAbsent(target, address -> {
+            hostOf(address).refresh();
+            return new ServerChannel(address, dialer);
+        });
     }
 
     @Override

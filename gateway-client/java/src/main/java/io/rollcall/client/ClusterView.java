@@ -8,22 +8,30 @@ import java.util.TreeMap;
 /**
  * The state of a namespace at one revision. Immutable.
  *
- * @param nodes the nodes by id, including failed nodes that the gateway has not removed yet
+ * @param allNodes the nodes by id, including failed nodes that the gateway has not removed yet. To find peers, use
+ *     {@link #nodes}.
  * @param revision the namespace's revision at this point. The revision includes the cluster's epoch.
  */
 public record ClusterView(
-        SortedMap<Integer, Node> nodes,
+        SortedMap<Integer, Node> allNodes,
         ClusterChange.Leader leader,
         ClusterChange.BootstrapState bootstrap,
         Revision revision) {
 
     public ClusterView {
-        nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+        allNodes = Collections.unmodifiableSortedMap(new TreeMap<>(allNodes));
     }
 
-    /** Returns the node with the given id, or empty if this view does not contain it. */
+    /** Returns the {@linkplain Node#isLive live} nodes by id. Each call builds a new map. */
+    public SortedMap<Integer, Node> nodes() {
+        SortedMap<Integer, Node> live = new TreeMap<>(allNodes);
+        live.values().removeIf(node -> !node.isLive());
+        return Collections.unmodifiableSortedMap(live);
+    }
+
+    /** Returns the live node with the given id, or empty if there is none. */
     public Optional<Node> find(int id) {
-        return Optional.ofNullable(nodes.get(id));
+        return Optional.ofNullable(allNodes.get(id)).filter(Node::isLive);
     }
 
     /** Returns the node that is the leader, or empty if no leader is known. */

@@ -86,7 +86,11 @@ public final class ClusterWatch implements AutoCloseable {
         GatewayException cause;
         List<String> stamps = calls.credentialStamps();
         try {
-            calls.stream(GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), this::onMessage);
+            // Leave an unresponsive address quickly at first. During an outage, wait for the whole deadline, so that
+            // the watch can also start if every gateway is slow.
+            Duration timeout = inOutage ? calls.deadline() : calls.firstAttemptTimeout();
+            calls.stream(
+                    GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), timeout, this::onMessage);
             cause = GatewayException.from(Status.UNAVAILABLE
                     .withDescription("the gateway closed the stream")
                     .asRuntimeException());
@@ -97,7 +101,7 @@ public final class ClusterWatch implements AutoCloseable {
                     Status.DATA_LOSS.withDescription(e.getMessage()).asRuntimeException());
         } catch (GatewayException e) {
             cause = e;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!isClosed) {
                 log.error("Unexpected error in the watch stream; retrying", e);
             }
@@ -106,7 +110,7 @@ public final class ClusterWatch implements AutoCloseable {
         if (!isClosed) {
             reportOutage(cause);
             if (cause.needsIntervention()) {
-                longBackoff.schedule(stamps, this::runStream);
+                longBackoff.schedule(LongBackoff.MAX_DELAY, cause, stamps, this::runStream);
             } else {
                 scheduler.schedule(backoff.next(cause, MAX_BACKOFF), this::runStream);
             }
@@ -191,10 +195,6 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private static void invokeListener(Runnable callback) {
-        try {
-            callback.run();
-        } catch (RuntimeException e) {
-            log.warn("A watch listener threw an exception; the watch continues", e);
-        }
+        Callbacks.run("A watch listener", callback);
     }
 }

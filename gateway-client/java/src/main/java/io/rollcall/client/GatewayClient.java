@@ -201,7 +201,8 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Resets the namespace's bootstrap state and increments its epoch, so that a new cluster can be bootstrapped.
-     * Requires an operator certificate.
+     * Requires an operator certificate. The request names the epoch that it ends, so a retry at another address cannot
+     * reset the namespace twice. Such a retry fails with the reason {@code EPOCH_MISMATCH}.
      *
      * @param reason the reason to record in the audit log, 1 to 512 characters
      * @param force whether to reset even if nodes are still running. Those nodes then register again.
@@ -211,6 +212,7 @@ public final class GatewayClient implements AutoCloseable {
         ResetBootstrapRequest request = ResetBootstrapRequest.newBuilder()
                 .setReason(reason)
                 .setForce(force)
+                .setEpoch(stats().revision().epoch())
                 .build();
         return Revision.of(calls.call(GatewayServiceGrpc.getResetBootstrapMethod(), request));
     }

@@ -63,8 +63,8 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. The range is 100 ms
-     * to 5 min, and the default is 10 s.
+     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. If there are
+     * several addresses, each attempt gets a share of this time. The range is 100 ms to 5 min, and the default is 10 s.
      */
     public GatewayClientBuilder deadline(Duration deadline) {
         this.limits = new CallLimits(deadline, limits.maxMessageBytes());
@@ -83,7 +83,7 @@ public final class GatewayClientBuilder {
      * in Micrometer's {@code binder.grpc} package.
      */
     public GatewayClientBuilder intercept(ClientInterceptor interceptor) {
-        interceptors.add(interceptor);
+        interceptors.add(new GuardedInterceptor(interceptor));
         return this;
     }
 

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -128,13 +129,14 @@ public final class GatewayException extends RuntimeException {
     /**
      * Chooses which of two failures to report after a call has failed at several addresses. A transient failure is
      * preferred to a permanent one. If both are transient or both are permanent, the failure with the longer retry
-     * delay is chosen.
+     * delay is chosen, and then a timeout, because a write that timed out may have been applied.
      */
     static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
         if (first.isTransient != second.isTransient) {
             return first.isTransient ? first : second;
         }
-        return first.retryAfterOrZero().compareTo(second.retryAfterOrZero()) <= 0 ? second : first;
+        int byDelay = first.retryAfterOrZero().compareTo(second.retryAfterOrZero());
+        return byDelay > 0 || (byDelay == 0 && first.hasCode(Status.Code.DEADLINE_EXCEEDED)) ? first : second;
     }
 
     /** Returns {@link #retryAfter}, or zero if absent. */
@@ -180,17 +182,15 @@ public final class GatewayException extends RuntimeException {
     }
 
     private static <T extends Message> Optional<T> detail(StatusRuntimeException e, Class<T> type) {
-        com.google.rpc.Status status = StatusProto.fromThrowable(e);
-        if (status != null) {
-            for (Any any : status.getDetailsList()) {
+        try {
+            com.google.rpc.Status status = StatusProto.fromThrowable(e);
+            for (Any any : status == null ? List.<Any>of() : status.getDetailsList()) {
                 if (any.is(type)) {
-                    try {
-                        return Optional.of(any.unpack(type));
-                    } catch (InvalidProtocolBufferException malformed) {
-                        return Optional.empty(); // Ignore a malformed detail. The code and message suffice.
-                    }
+                    return Optional.of(any.unpack(type));
                 }
             }
+        } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+            return Optional.empty(); // Ignore malformed details. The code and message suffice.
         }
         return Optional.empty();
     }

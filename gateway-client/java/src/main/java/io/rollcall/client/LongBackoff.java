@@ -7,11 +7,14 @@ import java.util.random.RandomGenerator;
 
 /**
  * Schedules a retry after a failure that needs manual intervention, such as a wrong CA or a refused token. The retry
- * runs after five minutes ± 20%, or as soon as a credential file changes. Not thread-safe: each session or watch has
- * its own instance, and uses it from one thread at a time.
+ * runs after at most 30 s, or as soon as a credential file changes. The delay is short because the fix may happen at
+ * the gateway, where the client cannot observe it. Not thread-safe: each session or watch has its own instance, and
+ * uses it from one thread at a time.
  */
 final class LongBackoff {
-    private static final Duration BASE_DELAY = Duration.ofMinutes(5);
+    static final Duration MAX_DELAY = Duration.ofSeconds(30);
+
+    private static final int MIN_RETRIES_PER_LEASE = 5;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final SessionScheduler scheduler;
@@ -25,14 +28,24 @@ final class LongBackoff {
         this.stamps = stamps;
     }
 
+    /** Returns the longest delay for a session, which must retry several times before its lease expires. */
+    static Duration maxDelay(Duration lease) {
+        Duration share = lease.dividedBy(MIN_RETRIES_PER_LEASE);
+        return share.compareTo(MAX_DELAY) < 0 ? share : MAX_DELAY;
+    }
+
     /**
      * Runs the task when the delay has elapsed or a credential file has changed.
      *
+     * @param maxDelay the delay, which jitter shortens by up to half
+     * @param failure the failure to retry. If the gateway requested a longer delay, that delay applies.
      * @param previousStamps the value that the {@code stamps} supplier returned before the failed attempt. Any other
      *     value means that a credential file has changed.
      */
-    void schedule(List<String> previousStamps, Runnable task) {
-        long pause = Math.round(BASE_DELAY.toNanos() * (0.8 + random.nextDouble() * 0.4));
+    void schedule(Duration maxDelay, GatewayException failure, List<String> previousStamps, Runnable task) {
+        long pause = Math.max(
+                Math.round(maxDelay.toNanos() * (0.5 + random.nextDouble() / 2)),
+                failure.retryAfterOrZero().toNanos());
         poll(previousStamps, scheduler.nanoTime() + pause, task);
     }
 

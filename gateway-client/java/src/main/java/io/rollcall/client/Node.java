@@ -28,6 +28,11 @@ public record Node(
         metadata = Map.copyOf(metadata);
     }
 
+    /** Returns whether the node still holds a lease. A suspected node is live, and a failed node is not. */
+    public boolean isLive() {
+        return status != NodeStatus.FAILED;
+    }
+
     static Node of(NodeInfo info) {
         return new Node(
                 info.getNodeId(),

@@ -150,7 +150,7 @@ public final class NodeSession implements AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try {
             loop.leave(LEAVE_DEADLINE);
-        } catch (GatewayException | IllegalStateException e) {
+        } catch (Throwable e) { // The application's interceptors can throw anything.
             log.warn(
                     "Node {} could not deregister, so it stays registered until its lease expires: {}",
                     nodeId(),

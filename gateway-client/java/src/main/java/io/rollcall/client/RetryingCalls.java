@@ -4,16 +4,21 @@ import com.google.protobuf.Message;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -22,16 +27,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes gateway calls with a deadline, and retries at the next address if the current address is unavailable. Every RPC
- * is safe to retry. Even a registration is idempotent, because it carries a session id (the incarnation) that lets the
- * gateway recognize a repeat. Calls block the calling thread, and interrupting the thread cancels the call.
+ * Makes gateway calls with a deadline, and retries at the next address if the current address is unavailable or does
+ * not respond within its share of the deadline. Every request must be safe to repeat. A registration is, because it
+ * carries a session id (the incarnation) that lets the gateway recognize a repeat. Calls block the calling thread, and
+ * interrupting the thread cancels the call.
  */
 final class RetryingCalls {
 
     private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
 
+    /** An attempt gets at least a third of the remaining time, however many addresses there are. */
+    private static final int MAX_SHARES = 3;
+
     private final ChannelPool pool;
     private final CallLimits limits;
+    private final SharedThreads threads = SharedThreads.INSTANCE;
     private final CopyOnWriteArrayList<Consumer<Revision>> observers = new CopyOnWriteArrayList<>();
     /**
      * The registry id from the latest response. A registry id identifies the gateway's store. The value is empty if no
@@ -61,19 +71,24 @@ final class RetryingCalls {
     }
 
     /**
-     * Makes a unary call, trying each address in turn.
+     * Makes a unary call, trying each address in turn. The remaining time is divided among the untried addresses.
      *
      * @param timeout how long to wait for the response. If the client's configured deadline is shorter, the deadline
      *     applies instead.
-     * @throws GatewayException if the call was refused or no address responded. If all addresses were unavailable, the
-     *     exception describes one of the failures, preferring a transient failure and then the longest retry delay.
+     * @throws GatewayException if the call was refused or no address responded. If all addresses failed, the
+     *     exception describes the failure that {@link GatewayException#preferredForRetry} selects.
      */
     <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        CallOptions bounded = CallOptions.DEFAULT.withDeadlineAfter(
-                Math.max(1, deadline(timeout).toMillis()), TimeUnit.MILLISECONDS);
+        Deadline deadline = Deadline.after(deadline(timeout).toNanos(), TimeUnit.NANOSECONDS);
+        Set<Target> tried = new HashSet<>();
         @Nullable GatewayException bestFailure = null;
-        for (int attempts = 1; ; ) {
+        while (true) {
             ServerChannel server = pool.preferred();
+            if (bestFailure != null && (deadline.isExpired() || tried.contains(server.target()))) {
+                throw bestFailure;
+            }
+            CallOptions bounded = CallOptions.DEFAULT.withDeadlineAfter(
+                    share(deadline, server, tried).toNanos(), TimeUnit.NANOSECONDS);
             CallOptions options = needsToken(method) ? withToken(bounded, server) : bounded;
             try {
                 R reply = ClientCalls.blockingUnaryCall(server.channel(), method, options, request);
@@ -81,21 +96,42 @@ final class RetryingCalls {
                 return reply;
             } catch (StatusRuntimeException e) {
                 Status.Code code = e.getStatus().getCode();
-                recordFailure(server, code);
                 GatewayException failure = server.describe(e);
-                if (code != Status.Code.UNAVAILABLE) {
+                // If another thread shut down (retired) the channel just before this call, the failure does not mean
+                // that the gateway is unavailable. Do not count such a failure as an attempt.
+                boolean isInconclusive = code == Status.Code.UNAVAILABLE
+                        && server.isRetired()
+                        && failure.retryAfter().isEmpty();
+                recordFailure(server, code);
+                if (!needsFailover(code)) {
                     throw failure;
                 }
                 bestFailure = bestFailure == null ? failure : GatewayException.preferredForRetry(bestFailure, failure);
-                // If another thread shut down (retired) the channel just before this call, the failure does not mean
-                // that the gateway is unavailable. Do not count such a failure as an attempt.
-                boolean isInconclusive =
-                        server.isRetired() && failure.retryAfter().isEmpty();
-                if (!isInconclusive && attempts++ >= pool.size()) {
-                    throw bestFailure;
+                if (!isInconclusive) {
+                    tried.add(server.target());
                 }
             }
         }
+    }
+
+    /** Returns the part of the remaining time that an attempt at {@code server} may use. */
+    private Duration share(Deadline deadline, ServerChannel server, Set<Target> tried) {
+        int untried = pool.countUntried(server, tried, remaining(deadline).dividedBy(MAX_SHARES));
+        return remaining(deadline).dividedBy(Math.min(untried, MAX_SHARES));
+    }
+
+    private static Duration remaining(Deadline deadline) {
+        return Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    }
+
+    /** Returns the share of the client's deadline that a call would give to the preferred address. */
+    Duration firstAttemptTimeout() {
+        return share(Deadline.after(deadline().toNanos(), TimeUnit.NANOSECONDS), pool.preferred(), Set.of());
+    }
+
+    /** Returns the client's deadline. */
+    Duration deadline() {
+        return limits.deadline();
     }
 
     /** Returns the shorter of the client's deadline and {@code timeout}. */
@@ -154,9 +190,13 @@ final class RetryingCalls {
      */
     void recordFailure(ServerChannel server, Status.Code code) {
         server.recordFailure(code);
-        if (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
-            pool.failOverFrom(server);
+        if (needsFailover(code)) {
+            pool.failOverFrom(server, code == Status.Code.DEADLINE_EXCEEDED);
         }
+    }
+
+    private static boolean needsFailover(Status.Code code) {
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
     }
 
     /**
@@ -164,20 +204,27 @@ final class RetryingCalls {
      * the stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
      * cancels the stream.
      *
-     * @throws GatewayException if the stream broke or was refused. If the address was unavailable, the next attempt
-     *     uses the next address.
+     * @param firstMessageTimeout how long to wait for the first message
+     * @throws GatewayException if the stream broke or was refused. If the address was unavailable or sent no message in
+     *     time, the next attempt uses the next address.
      */
-    <Q extends Message, R extends Message> void stream(MethodDescriptor<Q, R> method, Q request, Consumer<R> consumer) {
+    <Q extends Message, R extends Message> void stream(
+            MethodDescriptor<Q, R> method, Q request, Duration firstMessageTimeout, Consumer<R> consumer) {
         ServerChannel server = pool.preferred();
         CallOptions options = withToken(CallOptions.DEFAULT, server);
         Context.CancellableContext call = Context.current().withCancellation();
         Context previous = call.attach();
         Runnable canceler = () -> call.cancel(null);
+        // gRPC reports a cancellation whose cause is a TimeoutException as DEADLINE_EXCEEDED.
+        Future<?> timeout = threads.schedule(
+                () -> call.cancel(new TimeoutException("the stream delivered no message")),
+                firstMessageTimeout.toNanos());
         server.registerStream(canceler);
         try {
             Iterator<R> replies = ClientCalls.blockingServerStreamingCall(server.channel(), method, options, request);
             while (replies.hasNext()) {
                 R reply = replies.next();
+                timeout.cancel(false);
                 recordResponse(server, reply);
                 consumer.accept(reply);
             }
@@ -185,6 +232,7 @@ final class RetryingCalls {
             recordFailure(server, e.getStatus().getCode());
             throw server.describe(e);
         } finally {
+            timeout.cancel(false);
             server.unregisterStream(canceler);
             call.detach(previous);
             call.cancel(null);

@@ -33,6 +33,10 @@ final class ServerChannel {
         this.dialer = dialer;
     }
 
+    Target target() {
+        return target;
+    }
+
     Channel channel() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             connectAtNextCall();

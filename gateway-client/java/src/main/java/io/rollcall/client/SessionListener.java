@@ -6,7 +6,8 @@ import java.time.Instant;
 /**
  * Receives the events of a {@link NodeSession}, one at a time. The events of the first registration are delivered on
  * the thread that registers the node, and later events on a background thread. Callbacks should return quickly, because
- * a running callback delays heartbeats. If a callback throws, the exception is logged and the session continues.
+ * a running callback delays heartbeats. If a callback throws anything, even an {@link Error}, the client logs it and
+ * the session continues.
  *
  * <p>To be notified when other nodes join or leave, or when the leader changes, use a {@link WatchListener}.
  */

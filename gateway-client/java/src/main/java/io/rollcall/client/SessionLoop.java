@@ -153,12 +153,12 @@ final class SessionLoop {
                 notifier.recordFailure(e);
                 applyRetryDelay(e);
                 if (e.needsIntervention()) {
-                    longBackoff.schedule(stamps, this::step);
+                    longBackoff.schedule(LongBackoff.maxDelay(current().nodeTimeout()), e, stamps, this::step);
                 } else {
                     scheduleStep(backoff.next(e, interval()));
                 }
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!state.isTerminal()) {
                 log.error("Unexpected error in the session of node {}; the session continues", nodeId, e);
                 scheduleStep(interval());

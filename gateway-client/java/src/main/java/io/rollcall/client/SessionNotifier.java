@@ -101,10 +101,6 @@ final class SessionNotifier {
     }
 
     private void invokeListener(Runnable callback) {
-        try {
-            callback.run();
-        } catch (RuntimeException e) {
-            log.warn("The session listener of node {} threw an exception; the session continues", nodeId, e);
-        }
+        Callbacks.run("The session listener of node " + nodeId, callback);
     }
 }

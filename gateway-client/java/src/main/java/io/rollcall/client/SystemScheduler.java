@@ -78,7 +78,7 @@ final class SystemScheduler implements SessionScheduler {
         for (Runnable task = takeDueTask(); task != null; task = takeDueTask()) {
             try {
                 task.run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 markIdle();
                 throw e;
             }

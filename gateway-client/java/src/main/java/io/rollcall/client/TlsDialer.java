@@ -133,6 +133,8 @@ final class TlsDialer implements Dialer {
                 .disableServiceConfigLookUp();
         if (serverName != null) {
             channel.overrideAuthority(serverName);
+        } else if (target.isResolved()) {
+            channel.overrideAuthority(target.address().toString());
         }
         return channel.build();
     }

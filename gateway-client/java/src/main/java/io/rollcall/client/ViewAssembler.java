@@ -116,7 +116,7 @@ final class ViewAssembler {
 
     private void applyChanges(List<WatchChange> messages, Revision revision, WatchListener listener) {
         ClusterView before = requireView();
-        SortedMap<Integer, Node> nodes = new TreeMap<>(before.nodes());
+        SortedMap<Integer, Node> nodes = new TreeMap<>(before.allNodes());
         ClusterChange.Leader leader = before.leader();
         ClusterChange.BootstrapState bootstrap = before.bootstrap();
         List<ClusterChange> changes = new ArrayList<>(messages.size());

@@ -9,14 +9,14 @@ final class ViewDifference {
     /** @param before the previous view, or null if {@code after} is the first view */
     static void notifyListener(@Nullable ClusterView before, ClusterView after, WatchListener listener) {
         if (before != null) {
-            for (Node previous : before.nodes().values()) {
-                if (isLive(previous) && !isLive(after.nodes().get(previous.id()))) {
+            for (Node previous : before.allNodes().values()) {
+                if (isLive(previous) && !isLive(after.allNodes().get(previous.id()))) {
                     listener.nodeLeft(previous);
                 }
             }
         }
-        for (Node node : after.nodes().values()) {
-            Node previous = before == null ? null : before.nodes().get(node.id());
+        for (Node node : after.allNodes().values()) {
+            Node previous = before == null ? null : before.allNodes().get(node.id());
             if (isLive(node) && !isLive(previous)) {
                 listener.nodeJoined(node);
             }
@@ -33,7 +33,7 @@ final class ViewDifference {
     }
 
     private static boolean isLive(@Nullable Node node) {
-        return node != null && node.status() != NodeStatus.FAILED;
+        return node != null && node.isLive();
     }
 
     private static boolean isSuspected(@Nullable Node node) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Receives the events of a {@link ClusterWatch}, in order, on the watch's thread. No further messages are read while a
  * callback runs, so a listener that is too slow misses changes and receives a new snapshot instead. If a callback
- * throws, the exception is logged and the watch continues.
+ * throws anything, even an {@link Error}, the client logs it and the watch continues.
  *
  * <p>Each new view is first passed to {@link #snapshot} or {@link #changed}. The watch then compares the new view with
  * the previous one, and reports the differences through {@link #nodeJoined}, {@link #nodeLeft}, {@link #nodeSuspected}

@@ -31,7 +31,9 @@ class ChannelPoolTest {
             () -> dialer,
             List::of,
             new Random(1),
-            nanos::get);
+            nanos::get,
+            target -> List.of(),
+            Runnable::run);
     private final RetryingCalls calls = new RetryingCalls(pool, CallLimits.DEFAULT);
 
     /**

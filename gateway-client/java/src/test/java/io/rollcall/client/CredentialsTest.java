@@ -18,6 +18,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
 import java.math.BigInteger;
@@ -401,6 +402,25 @@ class CredentialsTest {
         }
         try (GatewayClient client = builder().serverName("gateway.example").build()) {
             assertThat(client.stats().total()).isZero();
+        }
+    }
+
+    /** The gateway's certificate contains only the name "localhost", and not the IP address that the client dials. */
+    @Test
+    void gateway_reachedAtOneAddressOfItsName_isVerifiedAgainstTheName() {
+        Target address = Target.parse(gateway.target()).resolve().stream()
+                .filter(target -> target.host().equals("127.0.0.1"))
+                .findFirst()
+                .orElseThrow();
+        TlsDialer dialer =
+                TlsDialer.read(NodeCredentials.fromDirectory(directory), null, CallLimits.DEFAULT, List.of());
+        ServerChannel server = new ServerChannel(address, dialer);
+        try {
+            var stub = GatewayServiceGrpc.newBlockingStub(server.channel());
+            assertThat(stub.healthCheck(HealthCheckRequest.getDefaultInstance()).getStatus())
+                    .isEqualTo("healthy");
+        } finally {
+            server.shutdownNow();
         }
     }
 

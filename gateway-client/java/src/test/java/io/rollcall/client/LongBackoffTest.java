@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -13,27 +14,29 @@ import org.junit.jupiter.api.Test;
  * token.
  */
 class LongBackoffTest {
+    private static final GatewayException REFUSAL = GatewayException.from(Status.UNAUTHENTICATED.asRuntimeException());
+
     private final ManualScheduler scheduler = new ManualScheduler();
     private final AtomicInteger attempts = new AtomicInteger();
     private List<String> stamps = List.of("first");
     private final LongBackoff backoff = new LongBackoff(scheduler, new Random(1), () -> stamps);
 
     @Test
-    void delay_isBetweenFourAndSixMinutes() {
+    void delay_isBetween15And30Seconds() {
         for (int i = 1; i <= 20; i++) {
             long start = scheduler.nanoTime();
-            backoff.schedule(stamps, attempts::incrementAndGet);
+            backoff.schedule(LongBackoff.MAX_DELAY, REFUSAL, stamps, attempts::incrementAndGet);
             while (attempts.get() < i) {
                 scheduler.runNext();
             }
             assertThat(Duration.ofNanos(scheduler.nanoTime() - start))
-                    .isBetween(Duration.ofMinutes(4), Duration.ofMinutes(6));
+                    .isBetween(Duration.ofSeconds(15), Duration.ofSeconds(30));
         }
     }
 
     @Test
     void delay_isCutShort_whenAFileChanges() {
-        backoff.schedule(stamps, attempts::incrementAndGet);
+        backoff.schedule(LongBackoff.MAX_DELAY, REFUSAL, stamps, attempts::incrementAndGet);
         for (int i = 0; i < 10; i++) {
             scheduler.runNext();
         }

@@ -390,7 +390,7 @@ class NodeSessionTest {
         }
 
         assertThat(Duration.ofNanos(scheduler.nanoTime() - refused))
-                .isBetween(Duration.ofMinutes(4), Duration.ofMinutes(6));
+                .isBetween(Duration.ofSeconds(10), Duration.ofSeconds(20));
         assertThat(listener.callbacks).containsExactly("registered", "outage UNAUTHENTICATED", "recovered");
         assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
     }

@@ -1,0 +1,428 @@
+package io.rollcall.client;
+
+import static io.rollcall.client.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.net.HostPort;
+import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.ResetBootstrapRequest;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchChanges;
+import io.rollcall.v1.WatchNodesResponse;
+import io.rollcall.v1.WatchSnapshot;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** Runs the cases in {@code client-cases.txt}, which explains each table. The Python tests run them too. */
+class SharedCasesTest {
+    private static final NodeDescription NODE = NodeDescription.of("10.0.0.7", 5000);
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final ManualScheduler scheduler = new ManualScheduler();
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private GatewayClient interceptedClient(FakeGateway gateway, ClientInterceptor interceptor) {
+        return closeLater(GatewayClient.builder()
+                .target(gateway.target())
+                .plaintextForTests(7)
+                .intercept(interceptor)
+                .build());
+    }
+
+    private NodeSession register(GatewayClient client, SessionListener listener) {
+        return client.register(NODE, listener, Duration.ZERO, scheduler, new Random(1));
+    }
+
+    @SuppressWarnings("unchecked") // The cast hides a checked exception from the compiler, as Kotlin or Lombok would.
+    private static <T extends Throwable> void raise(String kind) throws T {
+        throw (T)
+                switch (kind) {
+                    case "exception" -> new IllegalStateException("a bug in a callback");
+                    case "undeclared" -> new IOException("a bug in a callback");
+                    case "fatal" -> new AssertionError("a bug in a callback");
+                    default -> throw new IllegalArgumentException(kind);
+                };
+    }
+
+    @ParameterizedTest
+    @SharedCases("session-listeners")
+    void session_whoseListenerThrows_continuesOrEnds(String event, String thrown, String state) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        NodeSession session = register(closeLater(gateway.client(7)), new SessionListener() {
+            @Override
+            public void registered(Registration registration) {
+                raise(thrown);
+            }
+
+            @Override
+            public void heartbeatLost(GatewayException cause) {
+                raise(thrown);
+            }
+
+            @Override
+            public void outage(GatewayException cause) {
+                raise(thrown);
+            }
+
+            @Override
+            public void recovered() {
+                raise(thrown);
+            }
+
+            @Override
+            public void replaced() {
+                raise(thrown);
+            }
+
+            @Override
+            public void removed() {
+                raise(thrown);
+            }
+        });
+        switch (event) {
+            case "expired" -> gateway.expire(7);
+            case "outage" -> gateway.fail();
+            case "replaced" -> gateway.replace(7);
+            case "removed" -> gateway.remove(7);
+            default -> throw new IllegalArgumentException(event);
+        }
+
+        scheduler.runNext();
+
+        gateway.recover();
+        if (!session.state().isTerminal()) {
+            scheduler.runNext();
+            scheduler.runNext();
+            assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
+        }
+        assertThat(session.state()).hasToString(state.toUpperCase(Locale.ROOT));
+    }
+
+    @ParameterizedTest
+    @SharedCases("watch-listeners")
+    void watch_whoseListenerThrows_deliversTheNextChange(String thrown) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        GatewayClient client = closeLater(gateway.client(7));
+        List<String> callbacks = new CopyOnWriteArrayList<>();
+        client.watch(new WatchListener() {
+            @Override
+            public void snapshot(ClusterView view) {
+                callbacks.add("snapshot");
+                raise(thrown);
+            }
+
+            @Override
+            public void nodeJoined(Node node) {
+                callbacks.add("joined");
+            }
+
+            @Override
+            public void outage(GatewayException cause) {
+                callbacks.add("outage");
+            }
+        });
+        await().until(() -> callbacks.contains("snapshot"));
+
+        register(client, new SessionListener() {});
+
+        await().until(() -> callbacks.size() > 1);
+        assertThat(callbacks).containsExactly("snapshot", "joined");
+    }
+
+    /** Interceptors exist only in Java, but they can throw the same things as a listener. */
+    @ParameterizedTest
+    @SharedCases("watch-listeners")
+    void sessionAndWatch_whoseInterceptorThrows_retry(String thrown) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        AtomicBoolean isBroken = new AtomicBoolean();
+        GatewayClient client = interceptedClient(gateway, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                if (isBroken.getAndSet(false)) {
+                    raise(thrown);
+                }
+                return next.newCall(method, options);
+            }
+        });
+        NodeSession session = register(client, new SessionListener() {});
+        isBroken.set(true);
+        scheduler.runNext();
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
+
+        isBroken.set(true);
+        session.close();
+
+        isBroken.set(true);
+        ClusterWatch watch = client.watch(new WatchListener() {}, new ImmediateScheduler(), new Random(1));
+        await().until(() -> watch.view().isPresent());
+    }
+
+    @Test
+    @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void call_whoseInterceptorThrowsOnClose_completes() {
+        GatewayClient client = interceptedClient(closeLater(FakeGateway.start()), new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                        super.start(
+                                new SimpleForwardingClientCallListener<>(listener) {
+                                    @Override
+                                    public void onClose(Status status, Metadata trailers) {
+                                        raise("exception");
+                                    }
+                                },
+                                headers);
+                    }
+                };
+            }
+        });
+
+        assertThat(client.stats().total()).isZero();
+    }
+
+    @ParameterizedTest
+    @SharedCases("unresponsive-addresses")
+    void firstOperation_withAnUnresponsiveAddress_succeeds(String operation, String addresses) throws IOException {
+        Map<Target, List<Target>> hosts = new LinkedHashMap<>();
+        for (String host : addresses.split(", ", -1)) {
+            List<HostPort> endpoints = new ArrayList<>();
+            for (String kind : host.split(" \\+ ", -1)) {
+                endpoints.add(new HostPort("127.0.0.1", listen(kind)));
+            }
+            // The addresses differ in their ports, because not every system has several loopback addresses. The name
+            // leads gRPC to the first address.
+            HostPort name = new HostPort("localhost", endpoints.get(0).port());
+            hosts.put(
+                    new Target(name),
+                    endpoints.stream().map(ip -> new Target(name, ip)).toList());
+        }
+        // A short deadline keeps the test fast. If the machine is too slow for it, a new client gets a longer one.
+        for (Duration deadline = Duration.ofMillis(200); ; deadline = deadline.multipliedBy(3)) {
+            try (GatewayClient client = clientOf(hosts, deadline, operation.equals("write"))) {
+                perform(operation, client);
+                return;
+            } catch (GatewayException e) {
+                if (deadline.toSeconds() > 10) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private int listen(String kind) throws IOException {
+        if (kind.equals("silent")) {
+            return closeLater(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()))
+                    .getLocalPort();
+        }
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        switch (kind) {
+            case "stalled" -> gateway.stall();
+            case "refusing" -> gateway.fail();
+            default -> assertThat(kind).isEqualTo("ok");
+        }
+        return gateway.port();
+    }
+
+    /** @param isOperator whether the client is an operator, which removes a node without reading the node list first */
+    private static GatewayClient clientOf(Map<Target, List<Target>> hosts, Duration deadline, boolean isOperator) {
+        CallLimits limits = new CallLimits(deadline, CallLimits.DEFAULT.maxMessageBytes());
+        Dialer dialer = new PlaintextDialer(limits, List.of());
+        ChannelPool pool = new ChannelPool(
+                List.copyOf(hosts.keySet()),
+                () -> dialer,
+                List::of,
+                new Random(1),
+                System::nanoTime,
+                hosts::get,
+                SharedThreads.INSTANCE);
+        return new GatewayClient(
+                new SpiffeId("spiffe://test", "test", isOperator ? OptionalInt.empty() : OptionalInt.of(7)),
+                pool,
+                limits);
+    }
+
+    private void perform(String operation, GatewayClient client) {
+        switch (operation) {
+            case "read" -> client.nodes();
+            case "write" -> client.remove(8);
+            case "register" -> register(client, new SessionListener() {});
+            case "watch" -> {
+                ClusterWatch watch = client.watch(new WatchListener() {}, new ImmediateScheduler(), new Random(1));
+                await().until(() -> watch.view().isPresent());
+            }
+            default -> throw new IllegalArgumentException(operation);
+        }
+    }
+
+    /** A reset is repeated at the next address like any other write, so the request must not apply to a later epoch. */
+    @Test
+    void reset_namesTheEpochThatItEnds() {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        gateway.incrementEpoch();
+        List<Object> requests = new ArrayList<>();
+        GatewayClient client = interceptedClient(gateway, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void sendMessage(Q request) {
+                        requests.add(request);
+                        super.sendMessage(request);
+                    }
+                };
+            }
+        });
+
+        GatewayException refusal =
+                catchThrowableOfType(GatewayException.class, () -> client.resetBootstrap("test", false));
+
+        assertThat(refusal.code())
+                .as("the fake gateway does not support resets")
+                .isEqualTo("UNIMPLEMENTED");
+        assertThat(requests)
+                .contains(ResetBootstrapRequest.newBuilder()
+                        .setReason("test")
+                        .setEpoch(2)
+                        .build());
+    }
+
+    @ParameterizedTest
+    @SharedCases("retry-delays")
+    void refusal_isRetriedWithinTheRange(
+            String caller, int lease, Status.Code code, Integer requested, double min, double max) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        gateway.heartbeatInterval(Duration.ofSeconds(lease).dividedBy(10)); // The fake's lease is ten intervals.
+        GatewayClient client = closeLater(gateway.client(7));
+        if (caller.equals("session")) {
+            register(client, new SessionListener() {});
+        } else {
+            client.watch(new WatchListener() {}, scheduler, new Random(1));
+        }
+        refuse(gateway, code, requested);
+        scheduler.runNext();
+        long refusedAt = scheduler.nanoTime();
+
+        for (int refusals = gateway.refusalCount(); gateway.refusalCount() == refusals; ) {
+            scheduler.runNext();
+        }
+
+        assertThat((scheduler.nanoTime() - refusedAt) / 1e9).isBetween(min, max);
+    }
+
+    private static void refuse(FakeGateway gateway, Status.Code code, Integer requestedSeconds) {
+        if (requestedSeconds == null) {
+            gateway.refuse(code, "REFUSED");
+        } else {
+            gateway.refuse(code, "REFUSED", Duration.ofSeconds(requestedSeconds));
+        }
+    }
+
+    @ParameterizedTest
+    @SharedCases("combined-delays")
+    void call_thatFailsEverywhere_reportsTheLongestDelay(Integer first, Integer second, int reported) {
+        Map<Target, List<Target>> hosts = new LinkedHashMap<>();
+        Stream.of(first, second).forEach(requested -> {
+            FakeGateway gateway = closeLater(FakeGateway.start());
+            refuse(gateway, Status.Code.UNAVAILABLE, requested);
+            hosts.put(Target.parse(gateway.target()), List.of());
+        });
+        GatewayClient client = closeLater(clientOf(hosts, Eventually.TIMEOUT, false));
+
+        assertThat(catchThrowableOfType(GatewayException.class, client::stats).retryAfter())
+                .hasValue(Duration.ofSeconds(reported));
+    }
+
+    @ParameterizedTest
+    @SharedCases("malformed-details")
+    void refusal_withMalformedDetails_keepsItsCode(String hex) {
+        Metadata trailers = new Metadata();
+        trailers.put(
+                Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER),
+                HexFormat.of().parseHex(hex));
+
+        GatewayException refusal = GatewayException.from(Status.ABORTED.asRuntimeException(trailers));
+
+        assertThat(refusal.code()).isEqualTo("ABORTED");
+        assertThat(refusal.reason()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @SharedCases("views")
+    void view_offersLiveNodesByDefault(String snapshot, String change, String live, String all) {
+        ViewAssembler assembler = new ViewAssembler();
+        assembler.begin(false);
+        WatchSnapshot.Builder nodes = WatchSnapshot.newBuilder().setComplete(true);
+        Stream.of(snapshot.split(", ")).forEach(node -> nodes.addNodes(node(node)));
+        WatchChanges.Builder changes = WatchChanges.newBuilder()
+                .addChanges(WatchChange.newBuilder().setRevision(1).setNode(node(change)));
+
+        assembler.apply(WatchNodesResponse.newBuilder().setSnapshot(nodes).build(), new WatchListener() {});
+        assembler.apply(
+                WatchNodesResponse.newBuilder()
+                        .setRevision(1)
+                        .setChanges(changes)
+                        .build(),
+                new WatchListener() {});
+
+        ClusterView view = assembler.view();
+        assertThat(view.nodes().keySet()).hasToString("[" + live + "]");
+        assertThat(view.allNodes().keySet()).hasToString("[" + all + "]");
+        assertThat(view.allNodes().keySet().stream().filter(id -> view.find(id).isPresent()))
+                .containsExactlyElementsOf(view.nodes().keySet());
+    }
+
+    private static NodeInfo node(String idAndStatus) {
+        String[] parts = idAndStatus.split("=", -1);
+        return NodeInfo.newBuilder()
+                .setNodeId(Integer.parseInt(parts[0]))
+                .setStatus(parts[1])
+                .build();
+    }
+}

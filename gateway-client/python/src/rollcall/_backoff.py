@@ -1,0 +1,33 @@
+"""Computes the delay before a session or a watch retries. The Java client uses the same rules."""
+
+import random
+from typing import Union
+
+from ._errors import CredentialsError, GatewayError
+
+Failure = Union[GatewayError, CredentialsError]
+
+INITIAL_BACKOFF = 0.25
+# The longest delay after a failure that needs intervention. It is short because the fix may happen at the gateway,
+# where the client cannot observe it.
+_LONG_BACKOFF = 30.0
+_MIN_RETRIES_PER_LEASE = 5
+
+
+def needs_intervention(failure: Failure) -> bool:
+    return not isinstance(failure, GatewayError) or failure.needs_intervention
+
+
+def retry_delay(failure: Failure, failures: int, max_backoff: float, lease: float = float("inf")) -> float:
+    """Returns the seconds to wait before a retry, which are never fewer than the gateway requested.
+
+    After a transient failure, the delay doubles with each of the earlier ``failures``, up to ``max_backoff``. After a
+    failure that needs intervention, the delay leaves time for several retries within the ``lease``. Jitter shortens
+    either delay by up to half.
+    """
+    if needs_intervention(failure):
+        delay = min(_LONG_BACKOFF, lease / _MIN_RETRIES_PER_LEASE)
+    else:
+        delay = min(max_backoff, INITIAL_BACKOFF * 2 ** min(failures, 20))
+    requested = failure.retry_after if isinstance(failure, GatewayError) else None
+    return max(delay * random.uniform(0.5, 1.0), requested or 0.0)

@@ -1,0 +1,80 @@
+"""A scripted gateway in the test's process, for refusals and stalls that a real gateway cannot produce on demand."""
+
+import queue
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import grpc
+from rollcall.v1 import gateway_pb2 as pb
+
+
+class FakeGateway(grpc.GenericRpcHandler):
+    """Serves TLS with the given development certificates. A test controls the responses through the attributes."""
+
+    def __init__(self, files):
+        self.lease = 300
+        self.is_stalled = False
+        self.ended = None
+        """The reason that the next heartbeat reports for the end of its session, or None to acknowledge it."""
+        self.watch_messages = queue.SimpleQueue()
+        self.requests = []
+        self._refusal = None
+        directory = files.certs / "gateway"
+        pair = ((directory / "key.pem").read_bytes(), (directory / "cert.pem").read_bytes())
+        self._server = grpc.server(ThreadPoolExecutor(8), [self])
+        self.port = self._server.add_secure_port("127.0.0.1:0", grpc.ssl_server_credentials([pair]))
+        self.target = f"localhost:{self.port}"
+        self._server.start()
+
+    def refuse(self, code, retry_after=None, details=None):
+        trailers = [] if retry_after is None else [("grpc-retry-pushback-ms", str(int(retry_after) * 1000))]
+        trailers += [] if details is None else [("grpc-status-details-bin", details)]
+        self._refusal = (grpc.StatusCode[code], trailers)
+
+    def recover(self):
+        self._refusal = None
+
+    def close(self):
+        self._server.stop(None).wait()
+
+    def service(self, handler_call_details):
+        name = handler_call_details.method.rpartition("/")[2]
+        if name == "KeepAlive":
+            return None  # The client falls back to unary heartbeats.
+        parse, serialize = getattr(pb, f"{name}Request").FromString, getattr(pb, f"{name}Response").SerializeToString
+        if name == "WatchNodes":
+            return grpc.unary_stream_rpc_method_handler(self._watch, parse, serialize)
+        return grpc.unary_unary_rpc_method_handler(lambda *call: self._respond(name, *call), parse, serialize)
+
+    def _admit(self, request, context):
+        """Applies a stall or a refusal, and returns an event that is set when the call completes."""
+        self.requests.append(request)
+        completed = threading.Event()
+        if not context.add_callback(completed.set):
+            completed.set()
+        if self.is_stalled:
+            completed.wait()
+        refusal = self._refusal
+        if refusal:
+            context.set_trailing_metadata(refusal[1])
+            context.abort(refusal[0], "refused by the fake gateway")
+        return completed
+
+    def _respond(self, name, request, context):
+        self._admit(request, context)
+        reply = getattr(pb, f"{name}Response")(epoch=2)
+        if name == "RegisterNode":
+            reply.heartbeat_interval_ms, reply.node_timeout_ms = self.lease * 100, self.lease * 1000
+        elif name == "Heartbeat":
+            ended, self.ended = self.ended, None
+            reply.status, reply.ended = ("acknowledged", 0) if ended is None else ("not_found", ended)
+        return reply
+
+    def _watch(self, request, context):
+        """Sends the queued messages, or an empty snapshot if there are none, and keeps the stream open."""
+        completed = self._admit(request, context)
+        if self.watch_messages.empty():
+            yield pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True))
+        while not self.watch_messages.empty():
+            yield self.watch_messages.get()
+        completed.wait()

@@ -1,0 +1,195 @@
+"""Runs the cases in client-cases.txt, which the Java client's tests run too. That file explains each table."""
+
+import asyncio
+import contextlib
+import functools
+import socket
+import threading
+import unittest
+from unittest import mock
+
+from fake_gateway import FakeGateway
+from harness import ROOT, TIMEOUT, await_heartbeats, eventually, untrusted_files
+from rollcall import ClusterWatch, GatewayClient, GatewayError, NodeSession, SessionListener
+from rollcall.legacy import GRPCGatewayClient
+from rollcall.v1 import gateway_pb2 as pb
+
+THROWN = {"exception": RuntimeError, "undeclared": asyncio.CancelledError, "fatal": SystemExit}
+
+
+def cases(section):
+    """Runs the decorated test once for each row of a section, with the row's cells as arguments. "-" becomes None."""
+    text = (ROOT / "gateway-client" / "client-cases.txt").read_text()
+    lines = text.split(f"\n[{section}]\n")[1].split("\n\n")[0].splitlines()
+    rows = [[cell.strip() for cell in line.split("|")] for line in lines if not line.startswith("#")]
+
+    def decorate(test):
+        @functools.wraps(test)
+        def run(self):
+            for row in rows:
+                with self.subTest(row), contextlib.ExitStack() as self.resources:
+                    test(self, *(None if cell == "-" else cell for cell in row))
+
+        return run
+
+    return decorate
+
+
+class SharedCasesTest(unittest.TestCase):
+    def setUp(self):
+        self.files = untrusted_files()
+        self.resources = contextlib.ExitStack()
+        self.addCleanup(self.resources.close)
+
+    def gateway(self):
+        return self.resources.enter_context(contextlib.closing(FakeGateway(self.files)))
+
+    def client(self, *targets, timeout=TIMEOUT):
+        """Returns a client that tries the targets in the given order."""
+        with mock.patch("rollcall._connections.preference_order", lambda given, _: given):
+            return self.resources.enter_context(GatewayClient(targets, self.files.node(1), timeout=timeout))
+
+    @cases("session-listeners")
+    def test_session_whose_listener_raises_continues_or_ends(self, event, thrown, state):
+        gateway, listener = self.gateway(), mock.create_autospec(SessionListener, instance=True)
+        session = self.client(gateway.target).register("10.0.0.1", 5000, listener=listener)
+        listener.reset_mock()
+        for name in ("registered", "connection_lost", "connection_restored", "replaced", "removed"):
+            getattr(listener, name).side_effect = THROWN[thrown]
+        if event == "outage":
+            gateway.refuse("ABORTED")
+        else:
+            gateway.ended = pb.SessionEnd.Value(event.upper())
+        session.heartbeat_interval = 0.02
+        eventually(lambda: listener.method_calls, "a callback")
+        gateway.recover()
+        if not session.state.is_terminal:
+            await_heartbeats(session, 2)
+        self.assertEqual(state, session.state.value)
+
+    def test_exit_on_the_registering_thread_propagates_and_removes_the_node(self):
+        gateway, listener = self.gateway(), mock.Mock(**{"registered.side_effect": SystemExit})
+        with self.assertRaises(SystemExit):
+            self.client(gateway.target).register("10.0.0.1", 5000, listener=listener)
+        self.assertIsInstance(gateway.requests[-1], pb.RemoveNodeRequest)
+
+    def test_legacy_callback_that_exits_stops_neither_the_next_callback_nor_the_session(self):
+        gateway = self.gateway()
+        client = GRPCGatewayClient("localhost", gateway.port, TIMEOUT, credentials=str(self.files.node(1)))
+        self.resources.callback(client.shutdown)
+        client.on_heartbeat_failure, client.on_connection_lost = mock.Mock(side_effect=SystemExit), mock.Mock()
+        client.register_node(1, "10.0.0.1", 5000, [])
+        gateway.refuse("ABORTED")
+        client.heartbeat_interval = 0.02
+        eventually(lambda: client.on_connection_lost.called, "the second callback")
+        before = client.last_heartbeat
+        gateway.recover()
+        eventually(lambda: client.last_heartbeat != before, "a heartbeat")
+
+    @cases("watch-listeners")
+    def test_watch_whose_loop_raises_reports_it_and_resumes(self, thrown):
+        gateway = self.gateway()
+        watch = self.client(gateway.target).watch()
+        with self.assertRaises(THROWN[thrown]):
+            for _ in watch:
+                raise THROWN[thrown]
+        self.assertEqual("the iteration has stopped", watch.disconnect_reason)
+        gateway.watch_messages.put(_change("7=active"))
+        self.assertEqual(7, next(iter(watch)).node.id)
+
+    @cases("unresponsive-addresses")
+    def test_first_operation_with_an_unresponsive_address_succeeds(self, operation, addresses):
+        # The addresses of a name differ in their ports, because not every system has several loopback addresses. The
+        # name leads gRPC to the first address. The gateway's certificate does not contain the IPv4-mapped form, so a
+        # client that verified the address instead of the name would fail.
+        hosts = [[self.listen(kind) for kind in host.split(" + ")] for host in addresses.split(", ")]
+        resolved = {ports[0]: [f"[::ffff:127.0.0.1]:{port}" for port in ports] for ports in hosts}
+        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", lambda _, port: resolved[port]))
+        # A short timeout keeps the test fast. If the machine is too slow for it, a new client gets a longer one.
+        for timeout in (0.2, 0.6, 2, 6):
+            with contextlib.suppress(GatewayError):
+                return self.perform(operation, resolved, timeout)
+        return self.perform(operation, resolved, 18)
+
+    def listen(self, kind):
+        if kind == "silent":
+            return self.resources.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        gateway = self.gateway()
+        gateway.is_stalled = kind == "stalled"
+        if kind == "refusing":
+            gateway.refuse("UNAVAILABLE")
+        return gateway.port
+
+    def perform(self, operation, ports, timeout):
+        client = self.client(*(f"localhost:{port}" for port in ports), timeout=timeout)
+        if operation == "watch":
+            watch = client.watch()
+            threading.Thread(target=lambda: next(iter(watch), None), daemon=True).start()
+            eventually(lambda: watch.view, "the snapshot")
+        elif operation == "register":
+            client.register("10.0.0.1", 5000, timeout=0)
+        else:
+            {"read": client.nodes, "write": lambda: client.remove(8)}[operation]()
+
+    def test_reset_names_the_epoch_that_it_ends(self):
+        """A reset is repeated at the next address like any other write, so it must not apply to a later epoch."""
+        gateway = self.gateway()
+        self.client(gateway.target).reset_bootstrap("test")
+        self.assertEqual(pb.ResetBootstrapRequest(reason="test", epoch=2), gateway.requests[-1])
+
+    @cases("retry-delays")
+    def test_refusal_is_retried_within_the_range(self, caller, lease, code, requested, minimum, maximum):
+        gateway = self.gateway()
+        gateway.lease = int(lease)
+        client = self.client(gateway.target)
+        if caller == "session":
+            with mock.patch.object(NodeSession, "_run"):  # The test runs the session's next step itself.
+                session = client.register("10.0.0.1", 5000)
+                session._thread.join()
+            gateway.refuse(code, requested)
+            with mock.patch.object(session, "_schedule") as wait, mock.patch.object(session, "_call_timeout") as limit:
+                limit.return_value = TIMEOUT
+                session._step()
+        else:
+            gateway.refuse(code, requested)
+            watch = client.watch()
+            with mock.patch.object(ClusterWatch, "_sleep", side_effect=lambda *_: watch.close()) as wait:
+                self.assertEqual([], list(watch))
+        self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
+
+    @cases("combined-delays")
+    def test_call_that_fails_everywhere_reports_the_longest_delay(self, first, second, reported):
+        gateways = [self.gateway(), self.gateway()]
+        for gateway, requested in zip(gateways, (first, second)):
+            gateway.refuse("UNAVAILABLE", requested)
+        with self.assertRaises(GatewayError) as raised:
+            self.client(*(gateway.target for gateway in gateways)).stats()
+        self.assertEqual(float(reported), raised.exception.retry_after)
+
+    @cases("malformed-details")
+    def test_refusal_with_malformed_details_keeps_its_code(self, details):
+        gateway = self.gateway()
+        gateway.refuse("ABORTED", details=bytes.fromhex(details))
+        with self.assertRaises(GatewayError) as raised:
+            self.client(gateway.target).stats()
+        self.assertEqual(("ABORTED", None), (raised.exception.code, raised.exception.reason))
+
+    @cases("views")
+    def test_view_offers_live_nodes_by_default(self, snapshot, change, live, every):
+        gateway = self.gateway()
+        nodes = [_node(node) for node in snapshot.split(", ")]
+        gateway.watch_messages.put(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(nodes=nodes, complete=True)))
+        gateway.watch_messages.put(_change(change))
+        view = next(change.view for change in self.client(gateway.target).watch() if change.kind == "node")
+        self.assertEqual(f"[{live}]", str(sorted(view.nodes)))
+        self.assertEqual(f"[{every}]", str(sorted(view.all_nodes)))
+
+
+def _node(id_and_status):
+    node_id, status = id_and_status.split("=")
+    return pb.NodeInfo(node_id=int(node_id), status=status)
+
+
+def _change(id_and_status):
+    change = pb.WatchChange(revision=1, node=_node(id_and_status))
+    return pb.WatchNodesResponse(revision=1, changes=pb.WatchChanges(changes=[change]))
