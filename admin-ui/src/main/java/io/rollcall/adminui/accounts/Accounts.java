@@ -4,6 +4,7 @@ import io.rollcall.adminui.ConsoleStore;
 import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.StoredRecords;
 import io.rollcall.adminui.WriteConflictException;
+import io.rollcall.adminui.limits.Caller;
 import io.rollcall.adminui.viewer.Access;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -104,9 +105,12 @@ public final class Accounts {
     public Optional<Account> verify(String name, String password, boolean isKnownClient) {
         Optional<Account> account = find(name);
         String hash = account.map(Account::password).orElse("");
+        Caller owner = account.map(found -> Caller.of(name, found.access()))
+                .orElseGet(() -> Caller.in("(" + name + " is unknown)", name));
         // Run the slow Argon2 check even if the account does not exist, so that the response time does not reveal which
         // accounts exist.
-        boolean matches = password.length() <= MAX_PASSWORD_LENGTH && hasher.matches(password, hash, isKnownClient);
+        boolean matches =
+                password.length() <= MAX_PASSWORD_LENGTH && hasher.matches(owner, password, hash, isKnownClient);
         return account.filter(found -> matches || OneTimePassword.matches(password, hash));
     }
 
@@ -144,7 +148,12 @@ public final class Accounts {
         Account old =
                 find(name).filter(found -> found.version().equals(version)).orElseThrow(WriteConflictException::new);
         Account changed = new Account(
-                name, old.access(), hasher.hash(password), Secrets.generate(random), old.editVersion(), null);
+                name,
+                old.access(),
+                hasher.hash(Caller.of(name, old.access()), password),
+                Secrets.generate(random),
+                old.editVersion(),
+                null);
         accounts.replace(name, old, changed, List.of());
         firstAdministrator.passwordChanged(name);
         return changed;

@@ -3,7 +3,11 @@ package io.rollcall.adminui.accounts;
 import com.password4j.Argon2Function;
 import com.password4j.Password;
 import com.password4j.types.Argon2;
-import io.javalin.http.ServiceUnavailableResponse;
+import io.javalin.http.HttpStatus;
+import io.rollcall.adminui.limits.Caller;
+import io.rollcall.adminui.limits.LimitExceededException;
+import io.rollcall.adminui.limits.SharedPool;
+import io.rollcall.adminui.limits.SharedPool.Permit;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -16,8 +20,8 @@ import java.util.function.Supplier;
  *
  * <p>Hashing is expensive, so concurrency is limited. Clients that have never signed in may together run two hash
  * computations at a time, with up to 32 more waiting. Clients that have signed in before have a separate limit of one
- * computation, with up to eight waiting. A flood of sign-ins therefore uses at most 57 MiB and 43 threads, and does not
- * delay an administrator who has signed in before.
+ * computation, with up to eleven waiting, and that queue is divided among the accounts' namespaces. A flood of sign-ins
+ * therefore uses at most 57 MiB and 46 threads, and does not lock out an administrator who has signed in before.
  */
 public final class PasswordHasher {
 
@@ -31,7 +35,8 @@ public final class PasswordHasher {
     private final Argon2Function argon2 = Argon2Function.getInstance(
             MEMORY_KIB, PASSES, LANES, HASH_BYTES, Argon2.ID, Argon2Function.ARGON2_VERSION_13);
     private final ConcurrencyLimiter unknownClients = new ConcurrencyLimiter(2, 32);
-    private final ConcurrencyLimiter knownClients = new ConcurrencyLimiter(1, 8);
+    private final ConcurrencyLimiter knownClients = new ConcurrencyLimiter(1, 12);
+    private final SharedPool knownClientQueue = new SharedPool("password checks", 3, 4, 8);
     private final String decoy;
 
     PasswordHasher(SecureRandom random) {
@@ -46,9 +51,11 @@ public final class PasswordHasher {
     }
 
     /** Returns the hash with its salt and parameters, in the format {@code $argon2id$…}. */
-    String hash(String password) {
-        return knownClients.run(() ->
-                Password.hash(password).addRandomSalt(SALT_BYTES).with(argon2).getResult());
+    String hash(Caller owner, String password) {
+        return runForKnownClient(owner, () -> Password.hash(password)
+                .addRandomSalt(SALT_BYTES)
+                .with(argon2)
+                .getResult());
     }
 
     /**
@@ -56,13 +63,22 @@ public final class PasswordHasher {
      * against a random decoy hash that never matches. The check therefore always takes equally long, and its duration
      * reveals nothing about the account.
      *
+     * @param owner the owner of the account, whose share of the queue a known client uses
      * @param isKnownClient whether the client has signed in before
      * @throws BusyException if too many password checks are in progress
      */
-    boolean matches(String password, String hash, boolean isKnownClient) {
+    boolean matches(Caller owner, String password, String hash, boolean isKnownClient) {
         String effectiveHash = hash.startsWith("$argon2id$") ? hash : decoy;
-        return (isKnownClient ? knownClients : unknownClients)
-                .run(() -> Argon2Function.getInstanceFromHash(effectiveHash).check(password, effectiveHash));
+        Supplier<Boolean> check =
+                () -> Argon2Function.getInstanceFromHash(effectiveHash).check(password, effectiveHash);
+        return isKnownClient ? runForKnownClient(owner, check) : unknownClients.run(check);
+    }
+
+    <T> T runForKnownClient(Caller owner, Supplier<T> work) {
+        Permit place = knownClientQueue.tryAcquire(owner).orElseThrow(BusyException::new);
+        try (place) {
+            return knownClients.run(work);
+        }
     }
 
     /** Limits the number of concurrent hash computations and the number of waiting callers. */
@@ -94,9 +110,9 @@ public final class PasswordHasher {
     }
 
     /** Thrown when too many password checks are in progress. Results in a 503 response. */
-    public static final class BusyException extends ServiceUnavailableResponse {
+    public static final class BusyException extends LimitExceededException {
         BusyException() {
-            super("Too many passwords are being checked. Try again in a few seconds.");
+            super(HttpStatus.SERVICE_UNAVAILABLE, "Too many passwords are being checked. Try again in a few seconds.");
         }
     }
 }

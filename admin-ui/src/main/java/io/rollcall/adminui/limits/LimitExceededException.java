@@ -7,11 +7,11 @@ import io.javalin.http.HttpStatus;
  * Thrown when a caller may not use more of a {@link SharedPool}. The status is 429 if the user or the namespace has
  * reached its own limit, and 503 if the pool as a whole is too full.
  */
-public final class LimitExceededException extends HttpResponseException {
+public class LimitExceededException extends HttpResponseException {
     /** The value of the response's {@code Retry-After} header. */
     public static final String RETRY_AFTER_SECONDS = "10";
 
-    LimitExceededException(HttpStatus status, String message) {
+    protected LimitExceededException(HttpStatus status, String message) {
         super(status.getCode(), message);
     }
 }

@@ -14,11 +14,14 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,8 @@ public final class Sessions {
 
     /** The per-user limit prevents one user from evicting the sessions of other users by signing in repeatedly. */
     private static final int MAX_SESSIONS_PER_USER = 20;
+
+    private static final Comparator<StoredSession> LEAST_RECENTLY_USED = Comparator.comparing(StoredSession::used);
 
     private final StoredRecords<StoredSession> sessions;
     private final Accounts accounts;
@@ -216,14 +221,34 @@ public final class Sessions {
      */
     private synchronized void evict(String user) {
         sessions.matching(this::isExpired).values().forEach(this::remove);
-        evict(stored -> stored.session().user().equals(user), MAX_SESSIONS_PER_USER);
-        evict(stored -> true, MAX_SESSIONS);
+        List<StoredSession> own = sessions.all().stream()
+                .filter(stored -> stored.session().user().equals(user))
+                .toList();
+        if (own.size() >= MAX_SESSIONS_PER_USER) {
+            end(Collections.min(own, LEAST_RECENTLY_USED).session());
+        }
+        List<StoredSession> all = List.copyOf(sessions.all());
+        if (all.size() >= MAX_SESSIONS) {
+            end(Collections.min(all, busiestNamespaceFirst(all).thenComparing(LEAST_RECENTLY_USED))
+                    .session());
+        }
     }
 
-    private void evict(Predicate<StoredSession> filter, int max) {
-        List<StoredSession> found = sessions.all().stream().filter(filter).toList();
-        if (found.size() >= max) {
-            found.stream().min(Comparator.comparing(StoredSession::used)).ifPresent(oldest -> end(oldest.session()));
-        }
+    /**
+     * Orders sessions by the number of sessions in their namespace, so that a tenant with many users evicts only its
+     * own sessions (I4). A user with several namespaces is ranked by the namespace that has the fewest sessions.
+     */
+    private static Comparator<StoredSession> busiestNamespaceFirst(List<StoredSession> all) {
+        Map<String, Integer> counts = new HashMap<>();
+        all.forEach(stored -> namespaces(stored).forEach(name -> counts.merge(name, 1, Integer::sum)));
+        return Comparator.comparingInt((StoredSession stored) -> namespaces(stored).stream()
+                        .mapToInt(name -> counts.getOrDefault(name, 0))
+                        .min()
+                        .orElseThrow())
+                .reversed();
+    }
+
+    private static Set<String> namespaces(StoredSession stored) {
+        return stored.session().caller().namespaces();
     }
 }
