@@ -41,6 +41,7 @@ import io.rollcall.adminui.overview.OverviewPage;
 import io.rollcall.adminui.page.Assets;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.ErrorPages;
+import io.rollcall.adminui.page.MalformedRequests;
 import io.rollcall.adminui.page.Navigation;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.SecurityHeaders;
@@ -210,7 +211,8 @@ public final class AdminConsole implements AutoCloseable {
         ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
         Navigation navigation = new Navigation();
         Pages pages = new Pages(assets, navigation, broadcaster::tick);
-        AuditedActions actions = new AuditedActions(audit);
+        ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
+        AuditedActions actions = new AuditedActions(audit, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
         Javalin server = Javalin.create(config -> {
@@ -230,13 +232,8 @@ public final class AdminConsole implements AutoCloseable {
                     () -> backend.gateway().address());
 
             SecurityHeaders.register(config.routes);
-            new AuthFilter(
-                            sessions,
-                            new ApiTokenAuthenticator(tokens, backend, audit),
-                            backend,
-                            audit,
-                            origin,
-                            pathsWithoutSession())
+            MalformedRequests.register(config.routes);
+            new AuthFilter(sessions, tokenAuthenticator, backend, audit, origin, pathsWithoutSession())
                     .register(config.routes);
             assets.register(config.routes);
             new SignInPage(
@@ -277,8 +274,8 @@ public final class AdminConsole implements AutoCloseable {
             new QuotaApi().register(config.routes);
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);
-            new AccountApi(accounts, tokens).register(config.routes);
-            new MetricsPage(backend, scrapeToken).register(config.routes);
+            new AccountApi(accounts, tokens, actions).register(config.routes);
+            new MetricsPage(backend, scrapeToken, tokenAuthenticator).register(config.routes);
             new HealthProbes(backend).register(config.routes);
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);

@@ -54,7 +54,7 @@ public interface ConsoleAudit {
         WRONG_PASSWORD,
         /** The one-time password is correct, but has expired. */
         PASSWORD_EXPIRED,
-        /** The client must wait, because too many sign-in attempts from its network have failed. */
+        /** The client must wait, because too many of its attempts have failed. */
         TOO_MANY_ATTEMPTS,
         /** The gateway is already checking as many passwords as it can. */
         TOO_BUSY,
@@ -73,6 +73,10 @@ public interface ConsoleAudit {
         CROSS_ORIGIN,
         /** The submitted form's CSRF token does not match the user's session. */
         CSRF_TOKEN_MISMATCH,
+        /** The user's role does not permit the request. */
+        FORBIDDEN,
+        /** The user has repeated the action too often. */
+        TOO_MANY_ACTIONS,
         /** The action was written to the audit log, but its execution then failed. */
         FAILED
     }

@@ -113,7 +113,7 @@ class AdmissionPagesTest extends ConsoleTest {
                 .isEqualTo(303);
         assertThat(operator.get("/security").body()).contains("1f2e3d4c5b6a").doesNotContain("Unblock…");
         assertThat(other.get("/security").body()).doesNotContain("1f2e3d4c5b6a");
-        assertThat(act(operator, UNBLOCK, "mine").statusCode()).isEqualTo(409);
+        assertThat(act(operator, UNBLOCK, "mine").statusCode()).isEqualTo(403);
         assertThat(act(other, UNBLOCK, "mine").statusCode()).isEqualTo(404);
         assertThat(fixture.backend.admission().blocks()).hasSize(1);
     }
@@ -157,7 +157,7 @@ class AdmissionPagesTest extends ConsoleTest {
         assertThat(change(tenantAdmin, "500").body())
                 .contains("Nothing was changed: this action requires the administrator role in all namespaces.");
         assertThat(act(tenantAdmin, NODES_OF_ALPHA + "/restore", "mine").statusCode())
-                .isEqualTo(409);
+                .isEqualTo(403);
         assertThat(fixture.backend.admission().changes).isEmpty();
         assertThat(tenantAdmin.get("/namespaces/beta/quotas").statusCode()).isEqualTo(404);
         assertThat(tenantAdmin.get("/api/v1/namespaces/beta/quotas").statusCode())

@@ -2,7 +2,11 @@ package io.rollcall.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -81,5 +85,52 @@ class ConsoleAuditTest extends ConsoleTest {
         assertThat(fixture.newBrowser().signIn(fixture.password()).statusCode()).isEqualTo(303);
         fixture.audit.setFailing(false);
         assertThat(changePassword(browser, fixture.password()).statusCode()).isEqualTo(303);
+    }
+
+    @Test
+    void forbiddenRequests_areAuditedAsRefused_andNeverAsAccepted() throws Exception {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+        Browser viewer = fixture.signedIn("anna", "viewer", "alpha");
+        Map<String, String> form =
+                Map.of("csrf", viewer.csrf(), "reason", "r", "member", "alpha/node/1", "serial", "1f", "value", "5");
+        fixture.backend.admission().block(new Actor("admin", ""), new MemberCertificate("alpha/node/2", "2e"), "r");
+        for (String path : List.of(
+                "/certificates/block",
+                "/certificates/unblock?member=alpha/node/2&serial=2e",
+                "/namespaces/alpha/nodes/1/remove",
+                "/namespaces/alpha/reset",
+                "/namespaces/alpha/quotas/quota-nodes/change",
+                "/namespaces/alpha/quotas/quota-nodes/restore",
+                "/accounts/admin/password",
+                "/tokens")) {
+            fixture.audit.entries().clear();
+            assertThat(viewer.post(path, form).statusCode()).as(path).isEqualTo(403);
+            assertThat(fixture.audit.entries())
+                    .as(path)
+                    .singleElement()
+                    .asString()
+                    .startsWith("action refused: anna")
+                    .endsWith("FORBIDDEN");
+        }
+    }
+
+    @Test
+    void repeatedActions_areLimitedPerUser() throws Exception {
+        fixture.backend.putNamespace("alpha", 1, List.of(FakeBackend.leader(1)));
+        Browser anna = fixture.signedIn("anna", "operator", "alpha");
+        Map<String, String> form = Map.of("csrf", anna.csrf(), "reason", "r", "confirmed", "yes");
+        String path = "/namespaces/alpha/reset";
+        for (int action = 1; action <= 101; action++) {
+            assertThat(anna.post(path, form).statusCode()).isEqualTo(action <= 100 ? 303 : 429);
+        }
+        assertThat(fixture.audit.entries())
+                .filteredOn(entry -> entry.startsWith("action: anna"))
+                .hasSize(100);
+        Browser admin = fixture.signedIn();
+        assertThat(admin.post(path, Map.of("csrf", admin.csrf(), "reason", "r", "confirmed", "yes"))
+                        .statusCode())
+                .isEqualTo(303);
+        fixture.advanceTime(Duration.ofMinutes(10));
+        assertThat(anna.post(path, form).statusCode()).isEqualTo(303);
     }
 }

@@ -65,6 +65,61 @@ class SignInTest extends ConsoleTest {
         assertThat(guess(9).statusCode()).isEqualTo(401);
     }
 
+    @Test
+    void guessesFromTheSameAddress_doNotLockOutTheUsersBrowser() throws IOException {
+        String device = deviceCookie(fixture.newBrowser().signIn(fixture.password()));
+        Browser anna = fixture.signedIn("anna", "viewer", "alpha");
+        for (int guess = 1; guess <= 5; guess++) {
+            anna.signIn("guess");
+        }
+        String annasDevice = deviceCookie(anna.signInAs("anna", "the password of anna"));
+        assertThat(signInFromDevice(annasDevice, fixture.password())).isEqualTo(429);
+        assertThat(signInFromDevice(device, fixture.password())).isEqualTo(303);
+        assertThat(anna.signIn("guess").statusCode()).isEqualTo(429);
+
+        for (int guess = 1; guess <= 6; guess++) {
+            assertThat(signInFromDevice(device, "guess")).isEqualTo(guess <= 5 ? 401 : 429);
+        }
+    }
+
+    private static String deviceCookie(HttpResponse<String> response) {
+        return response.headers().allValues("Set-Cookie").stream()
+                .filter(cookie -> cookie.startsWith("__Host-rollcall-device="))
+                .map(cookie -> cookie.substring(0, cookie.indexOf(';')))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private int signInFromDevice(String cookie, String password) {
+        return fixture.newBrowser()
+                .signIn(password, "Sec-Fetch-Site", "same-origin", "Cookie", cookie)
+                .statusCode();
+    }
+
+    @Test
+    void guessesAtTheCurrentPassword_areLimitedPerSession_whoeverElseSignsIn() throws IOException {
+        Browser thief = fixture.signedIn();
+        String next = "correct horse battery";
+        for (int guess = 1; guess <= 5; guess++) {
+            assertThat(changePassword(thief, "x".repeat(201), next, next)).contains("password is wrong");
+        }
+        Browser user = fixture.signedIn();
+        assertThat(changePassword(thief, fixture.password(), next, next)).contains("Too many wrong passwords");
+        assertThat(changePassword(user, fixture.password(), next, next)).isEmpty();
+    }
+
+    @Test
+    void invalidTokens_areCountedPerAddress_andDelayNoValidToken() throws IOException {
+        String valid = "Bearer " + fixture.createToken("job", "viewer");
+        Browser client = fixture.newBrowser();
+        for (int guess = 1; guess <= 22; guess++) {
+            String path = guess % 2 == 0 ? "/metrics" : "/api/v1/namespaces";
+            assertThat(client.get(path, "Authorization", "Bearer guess").statusCode())
+                    .isEqualTo(guess <= 20 ? 401 : 429);
+            assertThat(client.get(path, "Authorization", valid).statusCode()).isEqualTo(200);
+        }
+    }
+
     private HttpResponse<String> guess(int number) {
         return fixture.newBrowser()
                 .signIn("guess-" + number, "Sec-Fetch-Site", "same-origin", "X-Forwarded-For", "192.0.2." + number);

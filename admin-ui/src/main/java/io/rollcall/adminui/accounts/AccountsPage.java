@@ -14,7 +14,6 @@ import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Access;
-import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
 import java.util.Locale;
@@ -45,8 +44,8 @@ public final class AccountsPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.before(PATH, AccountsPage::requireManager);
-        routes.before(PATH + "/*", AccountsPage::requireManager);
+        routes.before(PATH, actions::requireAccountManager);
+        routes.before(PATH + "/*", actions::requireAccountManager);
         routes.get(PATH, ctx -> showList(ctx, null, "", AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::add);
         routes.get(ACCOUNT_PATH, ctx -> {
@@ -56,10 +55,6 @@ public final class AccountsPage {
         routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
         routes.post(ACCOUNT_PATH + "/password", this::resetPassword);
         routes.post(ACCOUNT_PATH + "/remove", this::remove);
-    }
-
-    private static void requireManager(Context ctx) {
-        Viewer.of(ctx).requireAccountManager();
     }
 
     private void add(Context ctx) {

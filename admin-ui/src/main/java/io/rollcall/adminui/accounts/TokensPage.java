@@ -11,7 +11,6 @@ import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Access;
-import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Locale;
@@ -40,15 +39,11 @@ public final class TokensPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.before(PATH, TokensPage::requireManager);
-        routes.before(PATH + "/*", TokensPage::requireManager);
+        routes.before(PATH, actions::requireAccountManager);
+        routes.before(PATH + "/*", actions::requireAccountManager);
         routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_DAYS, AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::create);
         routes.post(PATH + "/{token}/remove", this::remove);
-    }
-
-    private static void requireManager(Context ctx) {
-        Viewer.of(ctx).requireAccountManager();
     }
 
     private void create(Context ctx) {

@@ -11,6 +11,7 @@ import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.text.Printable;
 import java.io.IOException;
@@ -43,10 +44,15 @@ public final class ActionPage {
     }
 
     /**
-     * Handles a submitted form: validates the user's reason, writes the action and the reason to the audit log, and
-     * applies the change.
+     * Handles a submitted form: checks the user's role and reason, writes the action and the reason to the audit log,
+     * and applies the change.
+     *
+     * @param scope the namespace in which the user needs the role, or {@link ConsoleBackend#GATEWAY} for all namespaces
      */
-    void execute(Context ctx, ActionForm form, UserAction action, Change change) {
+    void execute(Context ctx, ActionForm form, UserAction action, Role role, String scope, Change change) {
+        Viewer viewer = Viewer.of(ctx);
+        String namespace = visibleNamespace(viewer, action.namespace());
+        actions.requireRole(ctx, new UserAction(action.name(), namespace, action.details()), role, scope);
         String reason = reason(ctx);
         if (reason.isEmpty() || reason.length() > MAX_REASON_LENGTH) {
             refuse(ctx, form, "Enter a reason of 1 to " + MAX_REASON_LENGTH + " characters for the audit log.");
@@ -61,10 +67,8 @@ public final class ActionPage {
             show(ctx, form.withRefusal(reason, WriteConflictException.MESSAGE));
             return;
         }
-        Viewer viewer = Viewer.of(ctx);
         Actor actor = PageUser.actor(ctx);
-        UserAction recorded = new UserAction(
-                action.name(), visibleNamespace(viewer, action.namespace()), action.details() + ": " + reason);
+        UserAction recorded = new UserAction(action.name(), namespace, action.details() + ": " + reason);
         try {
             ctx.redirect(
                     actions.execute(ctx, recorded, () -> {

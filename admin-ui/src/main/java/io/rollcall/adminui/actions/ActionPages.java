@@ -10,6 +10,7 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.nodes.NodePage;
 import io.rollcall.adminui.page.Formats;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class ActionPages {
                     ctx,
                     removeForm(ctx),
                     new UserAction("remove-node", namespace, "node " + node + " of " + namespace),
+                    Role.OPERATOR,
+                    namespace,
                     (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
         });
         routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(namespace(ctx))));
@@ -45,6 +48,8 @@ public final class ActionPages {
                     resetForm(namespace),
                     new UserAction(
                             "reset-bootstrap", namespace.name(), namespace.name() + ", epoch " + namespace.epoch()),
+                    Role.OPERATOR,
+                    namespace.name(),
                     (gateway, actor, reason) -> gateway.actions()
                             .resetBootstrap(actor, namespace.name(), namespace.epoch(), force, reason));
         });

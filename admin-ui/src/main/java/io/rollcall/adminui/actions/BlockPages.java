@@ -9,6 +9,7 @@ import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Parameters;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
@@ -40,6 +41,8 @@ public final class BlockPages {
                     ctx,
                     unblockForm(block),
                     action("unblock-certificate", block.certificate()),
+                    Role.ADMINISTRATOR,
+                    block.certificate().namespace(),
                     (gateway, actor, reason) -> gateway.admission().unblock(actor, block));
         });
     }
@@ -56,8 +59,12 @@ public final class BlockPages {
             return;
         }
         page.execute(
-                ctx, form, action("block-certificate", certificate), (gateway, actor, reason) -> gateway.admission()
-                        .block(actor, certificate, reason));
+                ctx,
+                form,
+                action("block-certificate", certificate),
+                Role.ADMINISTRATOR,
+                certificate.namespace(),
+                (gateway, actor, reason) -> gateway.admission().block(actor, certificate, reason));
     }
 
     private static UserAction action(String name, MemberCertificate certificate) {

@@ -6,9 +6,11 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
@@ -36,6 +38,8 @@ public final class QuotaPages {
                     ctx,
                     changeForm(ctx, quota, value),
                     action(ctx, "change-quota", quota, " from " + configSyntax(quota, quota.limit()) + " to " + value),
+                    Role.ADMINISTRATOR,
+                    ConsoleBackend.GATEWAY,
                     (gateway, actor, reason) -> gateway.admission()
                             .changeQuota(actor, ctx.pathParam("name"), quota.setting(), value, reason, quota.change()));
         });
@@ -46,6 +50,8 @@ public final class QuotaPages {
                     ctx,
                     restoreForm(ctx, quota),
                     action(ctx, "restore-quota", quota, " to " + configSyntax(quota, quota.configured())),
+                    Role.ADMINISTRATOR,
+                    ConsoleBackend.GATEWAY,
                     (gateway, actor, reason) -> gateway.admission().restoreQuota(actor, override(quota)));
         });
     }

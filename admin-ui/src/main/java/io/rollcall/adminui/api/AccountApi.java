@@ -1,13 +1,12 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.ApiToken;
 import io.rollcall.adminui.accounts.ApiTokens;
+import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.viewer.Role;
-import io.rollcall.adminui.viewer.Viewer;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,25 +20,23 @@ import org.jspecify.annotations.Nullable;
 public final class AccountApi {
     private final Accounts accounts;
     private final ApiTokens tokens;
+    private final AuditedActions actions;
 
-    public AccountApi(Accounts accounts, ApiTokens tokens) {
+    public AccountApi(Accounts accounts, ApiTokens tokens, AuditedActions actions) {
         this.accounts = accounts;
         this.tokens = tokens;
+        this.actions = actions;
     }
 
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/accounts", ctx -> {
-            requireAccountManager(ctx);
+            actions.requireAccountManager(ctx);
             ctx.json(new Users(accounts.all().stream().map(User::of).toList()));
         });
         routes.get("/api/v1/tokens", ctx -> {
-            requireAccountManager(ctx);
+            actions.requireAccountManager(ctx);
             ctx.json(new Tokens(tokens.all().stream().map(Token::of).toList()));
         });
-    }
-
-    private static void requireAccountManager(Context ctx) {
-        Viewer.of(ctx).requireAccountManager();
     }
 
     record Users(List<User> accounts) {}

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.signin.ApiTokenAuthenticator;
 import io.rollcall.adminui.signin.ScrapeToken;
 
 /**
@@ -19,10 +20,12 @@ public final class MetricsPage {
 
     private final ConsoleBackend backend;
     private final ScrapeToken token;
+    private final ApiTokenAuthenticator authenticator;
 
-    public MetricsPage(ConsoleBackend backend, ScrapeToken token) {
+    public MetricsPage(ConsoleBackend backend, ScrapeToken token, ApiTokenAuthenticator authenticator) {
         this.backend = backend;
         this.token = token;
+        this.authenticator = authenticator;
     }
 
     public void register(RoutesConfig routes) {
@@ -34,7 +37,10 @@ public final class MetricsPage {
 
     private void requireToken(Context ctx) {
         if (!token.accepts(ctx.header(Header.AUTHORIZATION))) {
-            ctx.status(HttpStatus.UNAUTHORIZED)
+            ctx.status(
+                            ctx.header(Header.AUTHORIZATION) == null
+                                    ? HttpStatus.UNAUTHORIZED
+                                    : authenticator.recordFailure(ctx))
                     .header(Header.WWW_AUTHENTICATE, "Bearer")
                     .contentType("text/plain; charset=utf-8")
                     .result("missing or invalid token; send 'Authorization: Bearer TOKEN', where TOKEN is the contents"

@@ -1,26 +1,75 @@
 package io.rollcall.adminui.page;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.ServiceUnavailableResponse;
+import io.javalin.http.TooManyRequestsResponse;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.WriteConflictException;
+import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes user actions, each only after it has been recorded in the audit log. Thread-safe. */
+/**
+ * Executes user actions, each only after it has been recorded in the audit log. An executed action is always recorded,
+ * so the rate of actions is limited instead of the rate of records. Thread-safe.
+ */
 public final class AuditedActions {
 
     private static final Logger log = LoggerFactory.getLogger(AuditedActions.class);
 
-    private final ConsoleAudit audit;
+    /** The number of times that one user may perform one type of action within {@link #WINDOW}. */
+    private static final int MAX_ACTIONS = 100;
 
-    public AuditedActions(ConsoleAudit audit) {
+    private static final Duration WINDOW = Duration.ofMinutes(10);
+
+    private final ConsoleAudit audit;
+    private final LoadingCache<String, AtomicLong> counts;
+
+    public AuditedActions(ConsoleAudit audit, Ticker ticker) {
         this.audit = audit;
+        this.counts =
+                Caffeine.newBuilder().ticker(ticker).expireAfterWrite(WINDOW).build(key -> new AtomicLong());
+    }
+
+    /**
+     * Refuses an action with 403, and records the refusal, unless the user has the role.
+     *
+     * @param namespace the namespace in which the role is required, or {@link ConsoleBackend#GATEWAY} if the role is
+     *     required in all namespaces
+     */
+    public void requireRole(Context ctx, UserAction action, Role role, String namespace) {
+        Access access = Viewer.of(ctx).access();
+        if (!access.allows(role, namespace)) {
+            throw forbidden(ctx, action, Access.missingRoleMessage(role, namespace));
+        }
+    }
+
+    /** Refuses a request with 403, and records the refusal, unless the user can manage accounts. */
+    public void requireAccountManager(Context ctx) {
+        if (!Viewer.of(ctx).access().canManageAccounts()) {
+            throw forbidden(
+                    ctx,
+                    new UserAction(ctx.method() + " " + ctx.path(), ""),
+                    "Only administrators of all namespaces can manage accounts and API tokens.");
+        }
+    }
+
+    private ForbiddenResponse forbidden(Context ctx, UserAction action, String message) {
+        audit.actionRefused(Viewer.of(ctx).name(), ctx.req().getRemoteAddr(), action, RefusalReason.FORBIDDEN);
+        return new ForbiddenResponse(message);
     }
 
     /** An action that returns a result or is refused with an exception of type {@code E}. */
@@ -39,12 +88,18 @@ public final class AuditedActions {
      *
      * @throws ServiceUnavailableResponse if the audit log could not be written or the change could not be stored;
      *     nothing has changed in that case
+     * @throws TooManyRequestsResponse if the user has performed this type of action too often
      * @throws ConflictResponse if another request changed the same records first
      * @throws E if the action is refused; the refusal is recorded as well
      */
     public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
             throws E {
         String address = ctx.req().getRemoteAddr();
+        if (counts.get(userAction.name() + " " + user).incrementAndGet() > MAX_ACTIONS) {
+            audit.actionRefused(user, address, userAction, RefusalReason.TOO_MANY_ACTIONS);
+            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + MAX_ACTIONS
+                    + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
+        }
         try {
             audit.recordAction(user, address, userAction);
         } catch (IOException e) {

@@ -27,7 +27,7 @@ public final class AccountPage {
 
     private final Accounts accounts;
     private final Sessions sessions;
-    private final SignInLimiter limiter;
+    private final FailureCounter failures;
     private final Pages pages;
     private final ConsoleAudit audit;
     private final AuditedActions actions;
@@ -41,7 +41,7 @@ public final class AccountPage {
             AuditedActions actions) {
         this.accounts = accounts;
         this.sessions = sessions;
-        this.limiter = new SignInLimiter(ticker);
+        this.failures = new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_ACCOUNT);
         this.pages = pages;
         this.audit = audit;
         this.actions = actions;
@@ -66,7 +66,7 @@ public final class AccountPage {
                 session.user(),
                 CHANGE_PASSWORD,
                 () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
-        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie));
+        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 
@@ -76,8 +76,9 @@ public final class AccountPage {
      */
     private Optional<String> checkCurrentPassword(Context ctx, Session session) {
         // Rate-limit password attempts per session instead of per IP address, so that an attacker with a stolen session
-        // cannot bypass the limit by using many addresses.
-        Optional<Duration> wait = limiter.attempt(session.id());
+        // cannot bypass the limit by using many addresses. A limit per account would let that attacker prevent the
+        // user from changing the password.
+        Optional<Duration> wait = failures.attempt(session.id());
         if (wait.isPresent()) {
             audit.actionRefused(
                     session.user(), ctx.req().getRemoteAddr(), CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
@@ -89,7 +90,7 @@ public final class AccountPage {
                     session.user(), ctx.req().getRemoteAddr(), CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
             return Optional.of("The current password is wrong.");
         }
-        limiter.succeeded(session.id());
+        failures.refund(session.id(), 1);
         return Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.adminui.signin;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
@@ -8,8 +9,10 @@ import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.accounts.ApiToken;
 import io.rollcall.adminui.accounts.ApiTokens;
+import io.rollcall.adminui.https.ClientNetwork;
 import io.rollcall.adminui.page.Problem;
 import io.rollcall.adminui.viewer.Viewer;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -21,16 +24,18 @@ public final class ApiTokenAuthenticator {
     private final ApiTokens tokens;
     private final ConsoleBackend gateway;
     private final ConsoleAudit audit;
+    private final FailureCounter failures;
 
-    public ApiTokenAuthenticator(ApiTokens tokens, ConsoleBackend gateway, ConsoleAudit audit) {
+    public ApiTokenAuthenticator(ApiTokens tokens, ConsoleBackend gateway, ConsoleAudit audit, Ticker ticker) {
         this.tokens = tokens;
         this.gateway = gateway;
         this.audit = audit;
+        this.failures = new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_NETWORK);
     }
 
     /**
      * Verifies the API token and attaches a {@link Viewer} to the request. The viewer has the token's name and roles.
-     * Responds with 401 if the token is invalid.
+     * Refuses the request if the token is invalid.
      */
     void authenticate(Context ctx, String secret) {
         Optional<ApiToken> found = tokens.find(secret);
@@ -40,9 +45,8 @@ public final class ApiTokenAuthenticator {
                             .isPresent())
                     .attachTo(ctx);
         } else {
-            audit.signInRefused("", ctx.req().getRemoteAddr(), RefusalReason.UNKNOWN_TOKEN);
             ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
-            Problem.json(ctx, HttpStatus.UNAUTHORIZED, "This API token is unknown or has expired.");
+            Problem.json(ctx, recordFailure(ctx), "This API token is unknown or has expired.");
             ctx.skipRemainingHandlers();
         }
     }
@@ -50,5 +54,22 @@ public final class ApiTokenAuthenticator {
     /** Returns the name that stands for the token where a user's name is expected. */
     static String userName(ApiToken token) {
         return "token/" + token.name();
+    }
+
+    /**
+     * Counts and audits an invalid token, and returns the status for the response: 401, or 429 if the client's network
+     * has presented too many invalid tokens. Valid tokens are never delayed, because one client with an expired token
+     * would otherwise lock out all clients at its address.
+     */
+    public HttpStatus recordFailure(Context ctx) {
+        String address = ctx.req().getRemoteAddr();
+        Optional<Duration> wait = failures.attempt(ClientNetwork.of(address));
+        if (wait.isEmpty()) {
+            audit.signInRefused("", address, RefusalReason.UNKNOWN_TOKEN);
+            return HttpStatus.UNAUTHORIZED;
+        }
+        audit.signInRefused("", address, RefusalReason.TOO_MANY_ATTEMPTS);
+        ctx.header("Retry-After", Long.toString(FailureCounter.seconds(wait.get())));
+        return HttpStatus.TOO_MANY_REQUESTS;
     }
 }

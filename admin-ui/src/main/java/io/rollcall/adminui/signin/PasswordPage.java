@@ -63,7 +63,7 @@ public final class PasswordPage {
                 session.user(),
                 AccountPage.CHANGE_PASSWORD,
                 () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
-        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie));
+        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
         ctx.redirect(next, HttpStatus.SEE_OTHER);
     }
 

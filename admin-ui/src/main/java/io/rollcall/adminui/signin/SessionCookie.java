@@ -3,6 +3,8 @@ package io.rollcall.adminui.signin;
 import io.javalin.http.Context;
 import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
+import io.rollcall.adminui.accounts.Account;
+import io.rollcall.adminui.accounts.Secrets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,12 @@ final class SessionCookie {
     /** @param value the cookie value returned by {@link Sessions#begin} */
     static void set(Context ctx, String value) {
         write(ctx, value, UNTIL_BROWSER_CLOSES);
+    }
+
+    /** Sets the cookie of a session that began with an account's password, and the matching {@link DeviceCookie}. */
+    static void set(Context ctx, String value, Account account) {
+        set(ctx, value);
+        DeviceCookie.set(ctx, account, Secrets.fingerprint("device " + value));
     }
 
     static void clear(Context ctx) {

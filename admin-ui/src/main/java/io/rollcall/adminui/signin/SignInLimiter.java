@@ -10,77 +10,92 @@ import java.util.Optional;
  * Slows down password guessing without locking out users who know the password.
  *
  * <pre>
- *  Each network (IPv4 address or IPv6 /64) gets 5 attempts, and then waits 2 s, 4 s, 8 s … up to 15 min.
+ *  Every client gets 5 attempts at an account, and then waits 2 s, 4 s, 8 s … up to 15 min. A client is a browser with
+ *  the account's {@link DeviceCookie}, or otherwise a network (IPv4 address or IPv6 /64).
  *
- *  A known network is one from which a user has signed in. Only the limit above applies to a known network.
- *  An unknown network also needs a permit from a token bucket that all unknown networks share:
- *    for its first attempt      a bucket of 500 permits, refilled at one per second
- *    after a failed attempt     a bucket of 50 permits, refilled at one every two seconds
+ *  A known client has signed in to that account before. Only the limit above applies to a known client.
+ *  Unknown clients also share 20 attempts per network for all accounts, with the same delays after that.
+ *  They also need a permit from a token bucket that all networks share:
+ *    for the network's first attempt   a bucket of 500 permits, refilled at one per second
+ *    after a failed attempt            a bucket of 50 permits, refilled at one every two seconds
  *  If the bucket is empty, the network must wait 30 s, and is then guaranteed an attempt.
  * </pre>
  *
- * <p>Because first attempts have their own bucket, repeated guesses from many addresses do not block an administrator
- * who signs in from a new address. Even an attacker who empties both buckets can delay that administrator by only 30
- * seconds. An attempt counts as a failure from the moment it starts, so sending attempts concurrently does not bypass
- * the limits.
+ * <p>A successful sign-in clears only that client's failures at that account, so owning one account does not help to
+ * guess the password of another. There is no limit per account across all clients, because anyone could use such a
+ * limit to lock the user out. Because first attempts have their own bucket, repeated guesses from many addresses do not
+ * block an administrator who signs in from a new address. Even an attacker who empties both buckets can delay that
+ * administrator by only 30 seconds.
  *
- * <p>The limiter remembers the failures of up to 10,000 networks for an hour, and up to 1,000 known networks for 30
- * days. This state is kept only in memory, so after a restart all networks are unknown and the buckets are full.
- * Thread-safe.
+ * <p>The limiter remembers up to 1,000 known pairs of network and account for 30 days. This state is kept only in
+ * memory, so after a restart all networks are unknown and the buckets are full. Thread-safe.
  */
 final class SignInLimiter {
-    private static final int FREE_ATTEMPTS = 5;
-    private static final Duration MAX_DELAY = Duration.ofMinutes(15);
+    static final int FREE_ATTEMPTS_PER_ACCOUNT = 5;
+    static final int FREE_ATTEMPTS_PER_NETWORK = 20;
     private static final Duration RESERVATION_DELAY = Duration.ofSeconds(30);
-    private static final Duration FAILURE_RETENTION = Duration.ofHours(1);
-    private static final int MAX_TRACKED_NETWORKS = 10_000;
-    private static final Duration KNOWN_NETWORK_RETENTION = Duration.ofDays(30);
-    private static final int MAX_KNOWN_NETWORKS = 1_000;
+    private static final Duration RESERVATION_RETENTION = Duration.ofHours(1);
+    private static final int MAX_RESERVATIONS = 10_000;
+    private static final Duration KNOWN_CLIENT_RETENTION = Duration.ofDays(30);
+    private static final int MAX_KNOWN_CLIENTS = 1_000;
 
     private final Ticker ticker;
-    private final Cache<String, Failures> failures;
+    private final FailureCounter accountFailures;
+    private final FailureCounter networkFailures;
     private final Cache<String, Long> reservations;
-    private final Cache<String, Boolean> knownNetworks;
+    private final Cache<String, Boolean> knownClients;
     private final TokenBucket firstAttempts;
     private final TokenBucket retryAttempts;
 
+    /**
+     * The source and target of a sign-in attempt.
+     *
+     * @param network a key from {@code ClientNetwork}
+     * @param user the name that was entered, whether or not such an account exists
+     * @param device the ID in the browser's device cookie, or empty if there is no valid cookie for this account
+     */
+    record Client(String network, String user, Optional<String> device) {
+        private String key() {
+            return device.orElse(network) + " " + user;
+        }
+    }
+
     SignInLimiter(Ticker ticker) {
         this.ticker = ticker;
-        this.failures = newCache(ticker, MAX_TRACKED_NETWORKS, FAILURE_RETENTION);
-        this.reservations = newCache(ticker, MAX_TRACKED_NETWORKS, FAILURE_RETENTION);
-        this.knownNetworks = newCache(ticker, MAX_KNOWN_NETWORKS, KNOWN_NETWORK_RETENTION);
+        this.accountFailures = new FailureCounter(ticker, FREE_ATTEMPTS_PER_ACCOUNT);
+        this.networkFailures = new FailureCounter(ticker, FREE_ATTEMPTS_PER_NETWORK);
+        this.reservations = newCache(ticker, MAX_RESERVATIONS, RESERVATION_RETENTION);
+        this.knownClients = newCache(ticker, MAX_KNOWN_CLIENTS, KNOWN_CLIENT_RETENTION);
         this.firstAttempts = new TokenBucket(500, Duration.ofSeconds(1), ticker.read());
         this.retryAttempts = new TokenBucket(50, Duration.ofSeconds(2), ticker.read());
     }
 
     /**
-     * Checks whether a sign-in attempt is allowed. If so, records the attempt and returns empty. If not, returns how
-     * long the client must wait.
-     *
-     * @param network a key from {@code ClientNetwork}, or any other key by which attempts are counted
+     * Checks whether a sign-in attempt is allowed. If so, counts the attempt as a failure in advance and returns empty.
+     * If not, returns how long the client must wait.
      */
-    synchronized Optional<Duration> attempt(String network) {
-        long now = ticker.read();
-        Failures previous = failures.getIfPresent(network);
-        long wait = previous == null ? 0 : previous.blockedUntil() - now;
-        if (wait <= 0 && knownNetworks.getIfPresent(network) == null) {
-            wait = delayForUnknownNetwork(network, previous == null ? firstAttempts : retryAttempts, now);
-        }
-        if (wait > 0) {
-            return Optional.of(Duration.ofNanos(wait));
-        }
-        int count = previous == null ? 1 : previous.count() + 1;
-        failures.put(network, new Failures(count, now + delayAfter(count)));
-        return Optional.empty();
+    synchronized Optional<Duration> attempt(Client client) {
+        return accountFailures
+                .delay(client.key())
+                .or(() -> isKnown(client) ? Optional.empty() : attemptFromUnknown(client.network()))
+                .or(() -> accountFailures.attempt(client.key()));
+    }
+
+    private Optional<Duration> attemptFromUnknown(String network) {
+        return networkFailures.delay(network).or(() -> {
+            TokenBucket bucket = networkFailures.count(network) == 0 ? firstAttempts : retryAttempts;
+            long wait = delayForSharedBucket(network, bucket, ticker.read());
+            return wait > 0 ? Optional.of(Duration.ofNanos(wait)) : networkFailures.attempt(network);
+        });
     }
 
     /**
-     * Returns how many nanoseconds an unknown network (one from which no user has signed in) must wait. A result of
+     * Returns how many nanoseconds an unknown client must wait for a shared bucket. A result of
      * zero or less means no wait. If the shared bucket is empty, the network gets a reservation for one attempt 30
      * seconds from now. That attempt needs no permit from the bucket, so other networks cannot delay the attempt
      * further.
      */
-    private long delayForUnknownNetwork(String network, TokenBucket bucket, long now) {
+    private long delayForSharedBucket(String network, TokenBucket bucket, long now) {
         Long reservedTime = reservations.getIfPresent(network);
         if (reservedTime == null && bucket.tryAcquire(now)) {
             return 0;
@@ -95,41 +110,29 @@ final class SignInLimiter {
         return reservedTime - now;
     }
 
-    /** Returns whether a user has signed in from this client network within the last 30 days. */
-    boolean isKnown(String network) {
-        return knownNetworks.getIfPresent(network) != null;
+    /** Returns whether the client has signed in to this account before. */
+    boolean isKnown(Client client) {
+        return client.device().isPresent() || knownClients.getIfPresent(client.key()) != null;
     }
 
-    /** Records a successful sign-in, which clears the network's failures and marks the network as known. */
-    synchronized void succeeded(String network) {
-        failures.invalidate(network);
-        reservations.invalidate(network);
-        knownNetworks.put(network, true);
-    }
-
-    /**
-     * Subtracts one from the network's failure count. Every attempt is counted as a failure in advance, so call this
-     * method if the server was too busy to check the password.
-     */
-    synchronized void refund(String network) {
-        failures.asMap()
-                .computeIfPresent(
-                        network,
-                        (key, previous) ->
-                                previous.count() == 1 ? null : new Failures(previous.count() - 1, ticker.read()));
-    }
-
-    /**
-     * Returns the delay in nanoseconds after {@code count} failures. It is 0 below {@link #FREE_ATTEMPTS} failures, and
-     * then 2 s, 4 s, 8 s and so on, up to {@link #MAX_DELAY}.
-     */
-    private static long delayAfter(int count) {
-        if (count < FREE_ATTEMPTS) {
-            return 0;
+    /** Records a successful sign-in, which clears the client's failures at this account and makes the client known. */
+    synchronized void succeeded(Client client) {
+        refund(client, accountFailures.count(client.key()));
+        if (client.device().isEmpty()) {
+            knownClients.put(client.key(), true);
         }
-        long doubled = Duration.ofSeconds(1L << Math.min(count - FREE_ATTEMPTS + 1, 20))
-                .toNanos();
-        return Math.min(doubled, MAX_DELAY.toNanos());
+    }
+
+    /** Stops counting an attempt as a failure. Call this method if the server was too busy to check the password. */
+    synchronized void refund(Client client) {
+        refund(client, 1);
+    }
+
+    private void refund(Client client, int attempts) {
+        accountFailures.refund(client.key(), attempts);
+        if (!isKnown(client)) {
+            networkFailures.refund(client.network(), attempts);
+        }
     }
 
     private static <T> Cache<String, T> newCache(Ticker ticker, int maxSize, Duration retention) {
@@ -139,6 +142,4 @@ final class SignInLimiter {
                 .expireAfterWrite(retention)
                 .build();
     }
-
-    private record Failures(int count, long blockedUntil) {}
 }

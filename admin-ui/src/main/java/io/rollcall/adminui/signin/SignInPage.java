@@ -12,6 +12,7 @@ import io.rollcall.adminui.accounts.PasswordHasher;
 import io.rollcall.adminui.https.ClientNetwork;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.signin.SignInLimiter.Client;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -72,8 +73,9 @@ public final class SignInPage {
         // Use the socket's address, because clients can forge headers such as X-Forwarded-For.
         String address = ctx.req().getRemoteAddr();
 
-        String network = ClientNetwork.of(address);
-        Optional<Duration> wait = limiter.attempt(network);
+        Optional<String> device = accounts.find(user).flatMap(named -> DeviceCookie.read(ctx, named));
+        Client client = new Client(ClientNetwork.of(address), user, device);
+        Optional<Duration> wait = limiter.attempt(client);
         if (wait.isPresent()) {
             audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_MANY_ATTEMPTS);
             refuseRateLimited(ctx, new SignInForm(next, user, "", isOidcEnabled), wait.get());
@@ -81,9 +83,9 @@ public final class SignInPage {
         }
         Optional<Account> account;
         try {
-            account = accounts.verify(user, password, limiter.isKnown(network));
+            account = accounts.verify(user, password, limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
-            limiter.refund(network);
+            limiter.refund(client);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_BUSY);
             ctx.status(HttpStatus.SERVICE_UNAVAILABLE).header("Retry-After", "5");
             show(
@@ -109,9 +111,9 @@ public final class SignInPage {
             show(ctx, new SignInForm(next, user, "User name or password is wrong.", isOidcEnabled));
             return;
         }
-        limiter.succeeded(network);
+        limiter.succeeded(client);
         sessions.peek(SessionCookie.read(ctx)).ifPresent(sessions::end);
-        SessionCookie.set(ctx, cookie.get());
+        SessionCookie.set(ctx, cookie.get(), account.get());
         log.info("{} signed in to the console from {}", user, address);
         audit.signedIn(user, address);
         ctx.redirect(
@@ -120,7 +122,7 @@ public final class SignInPage {
     }
 
     private void refuseRateLimited(Context ctx, SignInForm form, Duration wait) {
-        long seconds = Math.max(1, wait.plusMillis(999).toSeconds());
+        long seconds = FailureCounter.seconds(wait);
         ctx.status(HttpStatus.TOO_MANY_REQUESTS).header("Retry-After", Long.toString(seconds));
         String refusal =
                 "Too many failed sign-ins. Try again in " + Formats.duration(Duration.ofSeconds(seconds)) + ".";

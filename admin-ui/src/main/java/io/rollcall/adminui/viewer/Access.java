@@ -96,6 +96,12 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
         return includes(everywhere, required) || includes(namespaces.get(namespace), required);
     }
 
+    /** Returns the message for a user whom {@link #allows} refuses. */
+    public static String missingRoleMessage(Role required, String namespace) {
+        String where = namespace.equals(ConsoleBackend.GATEWAY) ? "all namespaces" : namespace;
+        return "Nothing was changed: this action requires the " + required.label() + " role in " + where + ".";
+    }
+
     private static boolean includes(@Nullable Role role, Role required) {
         return role != null && role.includes(required);
     }

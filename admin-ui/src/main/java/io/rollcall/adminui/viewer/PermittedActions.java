@@ -36,9 +36,7 @@ final class PermittedActions implements ConsoleActions {
      */
     static void require(Access access, Role role, String namespace) throws ActionRefusedException {
         if (!access.allows(role, namespace)) {
-            String where = namespace.equals(ConsoleBackend.GATEWAY) ? "all namespaces" : namespace;
-            throw new ActionRefusedException(
-                    "Nothing was changed: this action requires the " + role.label() + " role in " + where + ".");
+            throw new ActionRefusedException(Access.missingRoleMessage(role, namespace));
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.rollcall.adminui.viewer;
 
 import io.javalin.http.Context;
-import io.javalin.http.ForbiddenResponse;
 import io.rollcall.adminui.ConsoleBackend;
 import java.util.function.BooleanSupplier;
 
@@ -46,12 +45,5 @@ public record Viewer(String name, Access access, ConsoleBackend backend, Boolean
     /** Attaches this viewer to the request. */
     public void attachTo(Context ctx) {
         ctx.attribute(ATTRIBUTE, this);
-    }
-
-    /** Refuses the request with 403 unless this viewer can manage accounts. */
-    public void requireAccountManager() {
-        if (!access.canManageAccounts()) {
-            throw new ForbiddenResponse("Only administrators of all namespaces can manage accounts and API tokens.");
-        }
     }
 }

@@ -3,7 +3,9 @@ package io.rollcall.adminui.signin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.TestTicker;
+import io.rollcall.adminui.signin.SignInLimiter.Client;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the limiter delays password guessing without delaying legitimate users. */
@@ -16,11 +18,11 @@ class SignInLimiterTest {
     void delay_doublesWithEachFailure_upTo15Minutes() {
         Duration last = Duration.ZERO;
         for (int failure = 1; failure <= 40; failure++) {
-            last = limiter.attempt("192.0.2.1").orElse(Duration.ZERO);
+            last = limiter.attempt(admin("192.0.2.1")).orElse(Duration.ZERO);
             ticker.advance(last);
         }
         assertThat(last).isEqualTo(Duration.ofMinutes(15));
-        assertThat(limiter.attempt("192.0.2.2")).isEmpty();
+        assertThat(limiter.attempt(admin("192.0.2.2"))).isEmpty();
     }
 
     /**
@@ -29,15 +31,15 @@ class SignInLimiterTest {
      */
     @Test
     void knownAddress_isNotDelayedByOthers() {
-        assertThat(limiter.attempt("192.0.2.1")).isEmpty();
-        limiter.succeeded("192.0.2.1");
+        assertThat(limiter.attempt(admin("192.0.2.1"))).isEmpty();
+        limiter.succeeded(admin("192.0.2.1"));
         exhaustFirstAttempts();
 
-        assertThat(limiter.attempt("192.0.2.2")).hasValue(Duration.ofSeconds(30));
+        assertThat(limiter.attempt(admin("192.0.2.2"))).hasValue(Duration.ofSeconds(30));
         for (int failure = 1; failure <= 5; failure++) {
-            assertThat(limiter.attempt("192.0.2.1")).isEmpty();
+            assertThat(limiter.attempt(admin("192.0.2.1"))).isEmpty();
         }
-        assertThat(limiter.attempt("192.0.2.1")).hasValue(Duration.ofSeconds(2));
+        assertThat(limiter.attempt(admin("192.0.2.1"))).hasValue(Duration.ofSeconds(2));
     }
 
     /**
@@ -48,9 +50,9 @@ class SignInLimiterTest {
     void newAddress_isNotDelayed_byRepeatedGuessesFromOthers() {
         for (int round = 0; round < 100; round++) {
             for (int address = 0; address < 60; address++) {
-                limiter.attempt("198.51.100." + address);
+                limiter.attempt(admin("198.51.100." + address));
             }
-            assertThat(limiter.attempt("192.0.2." + round)).isEmpty();
+            assertThat(limiter.attempt(admin("192.0.2." + round))).isEmpty();
             ticker.advance(Duration.ofSeconds(1));
         }
     }
@@ -62,13 +64,13 @@ class SignInLimiterTest {
     @Test
     void newAddress_isAllowedAfter30Seconds_regardlessOfOthers() {
         exhaustFirstAttempts();
-        assertThat(limiter.attempt("192.0.2.1")).hasValue(Duration.ofSeconds(30));
+        assertThat(limiter.attempt(admin("192.0.2.1"))).hasValue(Duration.ofSeconds(30));
         ticker.advance(Duration.ofSeconds(10));
         exhaustFirstAttempts();
-        assertThat(limiter.attempt("192.0.2.1")).hasValue(Duration.ofSeconds(20));
+        assertThat(limiter.attempt(admin("192.0.2.1"))).hasValue(Duration.ofSeconds(20));
         ticker.advance(Duration.ofSeconds(20));
         exhaustFirstAttempts();
-        assertThat(limiter.attempt("192.0.2.1")).isEmpty();
+        assertThat(limiter.attempt(admin("192.0.2.1"))).isEmpty();
     }
 
     private int otherAddresses;
@@ -76,7 +78,7 @@ class SignInLimiterTest {
     private void exhaustFirstAttempts() {
         do {
             otherAddresses++;
-        } while (limiter.attempt("10.0." + otherAddresses / 250 + "." + otherAddresses % 250)
+        } while (limiter.attempt(admin("10.0." + otherAddresses / 250 + "." + otherAddresses % 250))
                 .isEmpty());
     }
 
@@ -84,7 +86,8 @@ class SignInLimiterTest {
     @Test
     void guessesFromManyAddresses_areBounded() {
         int guesses = 0;
-        while (limiter.attempt("10.1." + guesses / 250 + "." + guesses % 250).isEmpty()) {
+        while (limiter.attempt(admin("10.1." + guesses / 250 + "." + guesses % 250))
+                .isEmpty()) {
             guesses++;
         }
         assertThat(guesses).isEqualTo(500);
@@ -93,20 +96,58 @@ class SignInLimiterTest {
     @Test
     void success_resetsTheFailureCount() {
         for (int failure = 1; failure <= 4; failure++) {
-            limiter.attempt("192.0.2.1");
+            limiter.attempt(admin("192.0.2.1"));
         }
-        limiter.succeeded("192.0.2.1");
+        limiter.succeeded(admin("192.0.2.1"));
         for (int failure = 1; failure <= 5; failure++) {
-            assertThat(limiter.attempt("192.0.2.1")).isEmpty();
+            assertThat(limiter.attempt(admin("192.0.2.1"))).isEmpty();
         }
-        assertThat(limiter.attempt("192.0.2.1")).isPresent();
+        assertThat(limiter.attempt(admin("192.0.2.1"))).isPresent();
     }
 
     @Test
     void refundedAttempt_doesNotCount() {
         for (int attempt = 1; attempt <= 20; attempt++) {
-            assertThat(limiter.attempt("192.0.2.1")).isEmpty();
-            limiter.refund("192.0.2.1");
+            assertThat(limiter.attempt(admin("192.0.2.1"))).isEmpty();
+            limiter.refund(admin("192.0.2.1"));
         }
+    }
+
+    @Test
+    void signInToAnotherAccount_clearsNoFailures() {
+        Client viewer = new Client("192.0.2.1", "viewer", Optional.empty());
+        int guesses = 0;
+        for (int round = 0; round < 40; round++) {
+            guesses += limiter.attempt(admin("192.0.2.1")).isEmpty() ? 1 : 0;
+            assertThat(limiter.attempt(viewer)).isEmpty();
+            limiter.succeeded(viewer);
+        }
+        assertThat(guesses).isEqualTo(5);
+    }
+
+    @Test
+    void guessesAtManyAccounts_areLimited_butDelayNoKnownClient() {
+        limiter.succeeded(admin("192.0.2.1"));
+        int guesses = 0;
+        for (int user = 0; user < 40; user++) {
+            guesses += limiter.attempt(new Client("192.0.2.1", "user" + user, Optional.empty()))
+                            .isEmpty()
+                    ? 1
+                    : 0;
+            assertThat(limiter.attempt(admin("192.0.2.1"))).isEmpty();
+            limiter.succeeded(admin("192.0.2.1"));
+        }
+        assertThat(guesses).isEqualTo(20);
+    }
+
+    @Test
+    void signInToAnotherAccount_givesNoExemptionFromTheSharedLimit() {
+        limiter.succeeded(new Client("192.0.2.1", "viewer", Optional.empty()));
+        exhaustFirstAttempts();
+        assertThat(limiter.attempt(admin("192.0.2.1"))).hasValue(Duration.ofSeconds(30));
+    }
+
+    private static Client admin(String network) {
+        return new Client(network, "admin", Optional.empty());
     }
 }

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the rate of audit log lines, using one token bucket for each combination of event type, namespace and reason.
- * Events above the limit are counted, and one summary line per second reports the count. As a result, even a million
+ * Events above the limit are counted, and a periodic summary line reports the count. As a result, even a million
  * refused requests from one caller cannot fill the disk or crowd out the lines of other namespaces.
  *
  * <p>This class is thread-safe and holds locks only briefly, to update counters. Memory usage is bounded, because
- * buckets exist only for configured namespaces and for a fixed set of event types and reasons.
+ * buckets exist only for configured namespaces, for users who have signed in to the console, and for a fixed set of
+ * event types and reasons.
  */
 final class AuditRateLimiter {
     private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
@@ -41,21 +42,26 @@ final class AuditRateLimiter {
         return registrations;
     }
 
-    private record Key(Kind kind, @Nullable NamespaceName namespace, String reason) {}
+    private record Key(Kind kind, @Nullable NamespaceName namespace, String reason, String caller) {}
 
     /**
      * The limit on events that are logged individually.
      *
      * @param burst the burst size
      * @param perSecond the sustained rate, in events per second
+     * @param summaryPeriod the time for which events above the limit are counted in one summary line
      */
-    record Budget(int burst, double perSecond) {}
+    record Budget(int burst, double perSecond, Duration summaryPeriod) {
+        Budget(int burst, double perSecond) {
+            this(burst, perSecond, Duration.ofNanos(WINDOW_NANOS));
+        }
+    }
 
     private static final class Bucket {
         private double tokens;
         private long refilledAt;
         private long suppressed;
-        private long suppressedSince;
+        private long summaryDueAt;
 
         Bucket(Budget budget, long now) {
             tokens = budget.burst;
@@ -72,8 +78,14 @@ final class AuditRateLimiter {
      * @param budget the limit, which must be the same in all calls with this event type and reason
      */
     boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, Budget budget) {
+        return tryAcquire(kind, namespace, reason, "", budget);
+    }
+
+    /** Like the method above, but with a separate bucket for the given caller, who must have been authenticated. */
+    boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
         long now = nanos.getAsLong();
-        Bucket bucket = buckets.computeIfAbsent(new Key(kind, namespace, reason), key -> new Bucket(budget, now));
+        Bucket bucket =
+                buckets.computeIfAbsent(new Key(kind, namespace, reason, caller), key -> new Bucket(budget, now));
         synchronized (bucket) {
             double earned = (now - bucket.refilledAt) * budget.perSecond / WINDOW_NANOS;
             bucket.tokens = Math.min(budget.burst, bucket.tokens + earned);
@@ -83,7 +95,7 @@ final class AuditRateLimiter {
                 return true;
             }
             if (bucket.suppressed++ == 0) {
-                bucket.suppressedSince = now;
+                bucket.summaryDueAt = now + budget.summaryPeriod.toNanos();
             }
             return false;
         }
@@ -91,23 +103,24 @@ final class AuditRateLimiter {
 
     /** Removes and returns the summary events whose counting period has ended, so that they can be logged. */
     List<AuditEvent> drainDue() {
-        List<AuditEvent> summaries = drainUpTo(nanos.getAsLong() - WINDOW_NANOS);
+        List<AuditEvent> summaries = drain(false);
         summaries.addAll(registrations.drainDue());
         return summaries;
     }
 
     /** Removes and returns all summary events, even if their counting period has not ended. Called at shutdown. */
     List<AuditEvent> drainAll() {
-        List<AuditEvent> summaries = drainUpTo(nanos.getAsLong());
+        List<AuditEvent> summaries = drain(true);
         summaries.addAll(registrations.drainAll());
         return summaries;
     }
 
-    private List<AuditEvent> drainUpTo(long latest) {
+    private List<AuditEvent> drain(boolean includeUnfinished) {
+        long now = nanos.getAsLong();
         List<AuditEvent> summaries = new ArrayList<>();
         buckets.forEach((key, bucket) -> {
             synchronized (bucket) {
-                if (bucket.suppressed > 0 && bucket.suppressedSince - latest <= 0) {
+                if (bucket.suppressed > 0 && (includeUnfinished || bucket.summaryDueAt - now <= 0)) {
                     summaries.add(summary(key, bucket.suppressed));
                     bucket.suppressed = 0;
                 }
@@ -119,6 +132,7 @@ final class AuditRateLimiter {
     private AuditEvent summary(Key key, long suppressed) {
         return AuditEvent.of(clock.instant(), Kind.SUMMED_UP)
                 .in(key.namespace)
+                .with("caller", key.caller)
                 .with("summarized_event", key.kind.logName())
                 .with("reason", key.reason)
                 .with("count", suppressed);

@@ -5,12 +5,20 @@ import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records console sign-ins and console actions in the audit log. */
 final class ConsoleActionAudit implements ConsoleAudit {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
+
+    /**
+     * The budget for each type of event that a signed-in user can repeat at will. It is small, because gateway-wide
+     * events share their disk space with the records of account changes.
+     */
+    private static final AuditRateLimiter.Budget USER_BUDGET =
+            new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
@@ -24,14 +32,12 @@ final class ConsoleActionAudit implements ConsoleAudit {
 
     @Override
     public void signedIn(String user, String address) {
-        trail.enqueue(event(Kind.SIGN_IN, user, address).accepted());
+        enqueueAccepted(user, event(Kind.SIGN_IN, user, address));
     }
 
     @Override
     public void signedInWithOidc(String user, String displayName, String address) {
-        trail.enqueue(event(Kind.SIGN_IN, user, address)
-                .with("display_name", displayName)
-                .accepted());
+        enqueueAccepted(user, event(Kind.SIGN_IN, user, address).with("display_name", displayName));
     }
 
     @Override
@@ -43,24 +49,38 @@ final class ConsoleActionAudit implements ConsoleAudit {
 
     @Override
     public void signedOut(String user, String address) {
-        trail.enqueue(event(Kind.SIGN_OUT, user, address).accepted());
+        enqueueAccepted(user, event(Kind.SIGN_OUT, user, address));
     }
 
     @Override
     public void recordAction(String user, String address, UserAction action) throws IOException {
-        trail.record(List.of(
-                event(user, address, action).with("details", action.details()).accepted()));
+        trail.record(List.of(event(user, address, action).accepted()));
     }
 
     @Override
     public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
-        if (limiter.tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), REFUSAL_BUDGET)) {
+        AuditRateLimiter.Budget budget = user.isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
+        // A failure corrects an earlier "accepted" line, so it is never suppressed. The console limits those actions.
+        if (reason == RefusalReason.FAILED
+                || limiter.tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), caller(user), budget)) {
             trail.enqueue(event(user, address, action).refused(reason.name()));
         }
     }
 
+    private void enqueueAccepted(String user, AuditEvent event) {
+        if (limiter.tryAcquire(event.kind(), null, "ACCEPTED", caller(user), USER_BUDGET)) {
+            trail.enqueue(event.accepted());
+        }
+    }
+
+    private static String caller(String user) {
+        return user.isEmpty() ? "" : "console/" + user;
+    }
+
     private AuditEvent event(String user, String address, UserAction action) {
-        return event(Kind.CONSOLE_ACTION, namespace(action), user, address).with("method", action.name());
+        return event(Kind.CONSOLE_ACTION, namespace(action), user, address)
+                .with("method", action.name())
+                .with("details", action.details());
     }
 
     private static @Nullable NamespaceName namespace(UserAction action) {
@@ -74,7 +94,7 @@ final class ConsoleActionAudit implements ConsoleAudit {
     private AuditEvent event(Kind kind, @Nullable NamespaceName namespace, String user, String address) {
         return AuditEvent.of(clock.instant(), kind)
                 .in(namespace)
-                .with("caller", user.isEmpty() ? "" : "console/" + user)
+                .with("caller", caller(user))
                 .with("from", address);
     }
 }

@@ -1,6 +1,8 @@
 package io.rollcall.server.audit;
 
+import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
@@ -34,7 +36,8 @@ import java.util.function.Consumer;
  *
  * <p>Events are grouped by namespace and kind. When the total size of all events exceeds {@value #MAX_BYTES} bytes, the
  * oldest events in the largest group are evicted. A busy namespace therefore cannot displace another namespace's
- * events, and a flood of refusals cannot displace changes.
+ * events, and a flood of refusals cannot displace changes. Executed console actions are also grouped by user and
+ * action, so a user cannot displace the records of account changes.
  *
  * <p>This class is thread-safe, and queries are lock-free.
  */
@@ -49,7 +52,7 @@ final class RecentEvents {
 
     private final ConcurrentNavigableMap<EventId, GatewayEvent> byId = new ConcurrentSkipListMap<>();
     /**
-     * The IDs of the events in each group (one group per namespace and event kind), oldest first. This map,
+     * The IDs of the events in each group, oldest first. This map,
      * {@link #uncommitted} and {@code bytes} are guarded by {@code this}.
      */
     private final Map<Group, Deque<EventId>> groups = new HashMap<>();
@@ -60,7 +63,16 @@ final class RecentEvents {
     private long bytes;
     private volatile Consumer<Optional<NamespaceName>> listener = namespace -> {};
 
-    private record Group(String namespace, Enum<?> kind) {}
+    /** @param source the user and action of an executed console action, or empty for all other events */
+    private record Group(String namespace, EventKind kind, String source) {
+        static Group of(GatewayEvent event) {
+            boolean isExecutedAction = event.kind() == EventKind.CONSOLE
+                    && !event.method().isEmpty()
+                    && (event.reason().isEmpty() || event.reason().equals(RefusalReason.FAILED.name()));
+            return new Group(
+                    event.namespace(), event.kind(), isExecutedAction ? event.caller() + " " + event.method() : "");
+        }
+    }
 
     RecentEvents() {
         this(MAX_BYTES);
@@ -124,8 +136,7 @@ final class RecentEvents {
 
     private synchronized void add(GatewayEvent event) {
         byId.put(event.id(), event);
-        groups.computeIfAbsent(new Group(event.namespace(), event.kind()), group -> new ArrayDeque<>())
-                .add(event.id());
+        groups.computeIfAbsent(Group.of(event), group -> new ArrayDeque<>()).add(event.id());
         bytes += bytes(event);
         while (bytes > maxBytes) {
             dropOldest();

@@ -127,6 +127,9 @@ final class Remedies {
             case UNKNOWN_TOKEN -> "create a new API token if the client should have access";
             case CROSS_ORIGIN, CSRF_TOKEN_MISMATCH ->
                 "reload the console page; if the user did not make this request, find out which website sent it";
+            case FORBIDDEN -> "give the user a higher role if the user should have access";
+            case TOO_MANY_ACTIONS ->
+                "wait ten minutes; if the user did not make these requests, reset the user's password";
             case FAILED -> "see the gateway log for details";
         };
     }

@@ -115,4 +115,33 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
                     assertThat(line.get("count").asInt()).isEqualTo(990);
                 });
     }
+
+    @Test
+    void aUsersFlood_isSummarizedEachMinute_andHidesNoOtherUser() throws Exception {
+        UserAction block = new UserAction("block-certificate", "");
+        for (int second = 0; second < 59; second++) {
+            audit.signedIn("anna", ADDRESS);
+            audit.signedOut("anna", ADDRESS);
+            audit.actionRefused("anna", ADDRESS, block, RefusalReason.FORBIDDEN);
+            ticker.advance(Duration.ofSeconds(1));
+        }
+        audit.actionRefused("bob", ADDRESS, block, RefusalReason.FORBIDDEN);
+        trail.flush();
+        assertThat(lines()).hasSize(3 * 30 + 1).last().asString().contains("console/bob");
+
+        ticker.advance(Duration.ofMinutes(1));
+        trail.flush();
+        assertThat(lines())
+                .filteredOn(line -> line.startsWith("summed-up console/anna"))
+                .hasSize(3);
+    }
+
+    @Test
+    void theFailureOfARecordedAction_isNeverSuppressed() throws Exception {
+        for (int action = 0; action < 50; action++) {
+            audit.actionRefused("anna", ADDRESS, new UserAction("reset-bootstrap", ""), RefusalReason.FAILED);
+        }
+        trail.flush();
+        assertThat(lines()).hasSize(50);
+    }
 }

@@ -127,6 +127,35 @@ class RecentEventsTest extends AuditTrailFixture {
     }
 
     @Test
+    void aConsoleUsersFlood_doesNotEvictAccountChanges() {
+        RecentEvents small = new RecentEvents(100_000);
+        small.written(
+                List.of(consoleEvent(Kind.CONSOLE_ACTION, "admin")
+                        .with("method", "add-account")
+                        .accepted()),
+                1);
+        for (int line = 4; line < 1_000; line += 3) {
+            small.written(
+                    List.of(
+                            consoleEvent(Kind.SIGN_IN, "anna").accepted(),
+                            consoleEvent(Kind.CONSOLE_ACTION, "anna")
+                                    .with("method", "change-password")
+                                    .accepted(),
+                            consoleEvent(Kind.CONSOLE_ACTION, "anna")
+                                    .with("method", "POST /" + line)
+                                    .refused("FORBIDDEN")),
+                    line);
+        }
+        assertThat(small.find(EventQuery.newest(1_000)).events())
+                .extracting(GatewayEvent::method)
+                .contains("add-account");
+    }
+
+    private AuditEvent consoleEvent(Kind kind, String user) {
+        return AuditEvent.of(clock.instant(), kind).with("caller", "console/" + user);
+    }
+
+    @Test
     void pagination_hasNoGapsOrDuplicates() {
         RecentEvents recent = new RecentEvents();
         recent.written(

@@ -137,10 +137,10 @@ class ConsoleAdmissionIT {
             assertThat(user.signIn(other[0], admin.addAccount(other[0], other[1], other[2])))
                     .isEqualTo(303);
             assertThat(submit(user, "/certificates/block", sibling).statusCode())
-                    .isEqualTo(409);
+                    .isEqualTo(403);
             assertThat(submit(user, NODE_QUOTA_PATH + "change", Map.of("value", "500"))
                             .statusCode())
-                    .isIn(404, 409);
+                    .isIn(403, 404);
         }
         assertQuotaExceeded(gateway);
     }
