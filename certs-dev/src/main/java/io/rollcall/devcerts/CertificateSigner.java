@@ -106,9 +106,15 @@ final class CertificateSigner {
         BasicConstraints constraints =
                 spec.pathLength == null ? new BasicConstraints(false) : new BasicConstraints(spec.pathLength);
         builder.addExtension(Extension.basicConstraints, true, constraints);
-        builder.addExtension(Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(subjectKey));
-        builder.addExtension(
-                Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(issuerKey));
+        if (spec.hasKeyIdentifiers) {
+            builder.addExtension(
+                    Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(subjectKey));
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(issuerKey));
+        }
+        for (Extension extension : spec.extensions) {
+            builder.addExtension(extension);
+        }
         if (!spec.keyUses.isEmpty()) {
             int bits = spec.keyUses.stream().mapToInt(use -> use.bit).reduce(0, (a, b) -> a | b);
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(bits));

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,8 @@ public final class CertificateSpec {
     String signature = null;
 
     List<String> permittedUris = List.of();
+    boolean hasKeyIdentifiers = true;
+    List<Extension> extensions = List.of();
 
     private CertificateSpec(String subject) {
         this.subject = subject;
@@ -197,6 +201,21 @@ public final class CertificateSpec {
         return copy;
     }
 
+    /** Omits the subject and authority key identifiers, so that the issuer can be found only by its name. */
+    public CertificateSpec withoutKeyIdentifiers() {
+        CertificateSpec copy = copy();
+        copy.hasKeyIdentifiers = false;
+        return copy;
+    }
+
+    /** Adds a non-critical extension with the given DER-encoded value. */
+    public CertificateSpec extension(String oid, byte[] value) {
+        CertificateSpec copy = copy();
+        Extension added = new Extension(new ASN1ObjectIdentifier(oid), false, value);
+        copy.extensions = Stream.concat(extensions.stream(), Stream.of(added)).toList();
+        return copy;
+    }
+
     private CertificateSpec name(GeneralName name) {
         CertificateSpec copy = copy();
         copy.names = Stream.concat(names.stream(), Stream.of(name)).toList();
@@ -214,6 +233,8 @@ public final class CertificateSpec {
         copy.keys = keys;
         copy.signature = signature;
         copy.permittedUris = permittedUris;
+        copy.hasKeyIdentifiers = hasKeyIdentifiers;
+        copy.extensions = extensions;
         return copy;
     }
 }

@@ -9,6 +9,7 @@ import io.rollcall.server.console.RemoteRegistry;
 import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.identity.ConnectionSweeper;
 import io.rollcall.server.reload.FileWatch;
 import io.rollcall.server.reload.HangUpSignal;
 import io.rollcall.server.reload.Reloadable;
@@ -151,8 +152,10 @@ public final class Gateway implements AutoCloseable {
                 .start(() -> CompletableFuture.allOf(
                         eventLoops().map(EventLoops::whenCaughtUp).toArray(CompletableFuture<?>[]::new)));
         closer.register(reloader).start();
-        identity.policies.onChange(() -> identity.connections.sweepSoon(core.threads.sweeps));
-        var unused = core.threads.sweeps.scheduleWithFixedDelay(identity.connections::sweep, 1, 1, TimeUnit.SECONDS);
+        ConnectionSweeper credentials =
+                new ConnectionSweeper(identity.connections, core.threads.sweeps, core.ticker::nanos);
+        identity.policies.onChange(credentials::sweepSoon);
+        var unused = core.threads.sweeps.scheduleWithFixedDelay(credentials::sweep, 1, 1, TimeUnit.SECONDS);
         periodicTasks().forEach(core.threads::repeat);
         core.cluster.ifPresent(cluster -> {
             cluster.advertiseAddresses(host, nodes.endpoint.port(), console.console.port(), console.externalUrl);
@@ -185,6 +188,7 @@ public final class Gateway implements AutoCloseable {
      */
     private List<Reloadable> reloadables(GatewayConfig config, FileWatch certificateFiles) {
         List<Reloadable> parts = new ArrayList<>(List.of(
+                new RestartCheck(config, core.clock), // This check comes first, so that a refusal changes nothing.
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 changed -> identity.quotas.replace(changed.quotas()),
                 new CertificateReloader(

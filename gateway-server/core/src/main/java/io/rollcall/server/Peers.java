@@ -2,6 +2,7 @@ package io.rollcall.server;
 
 import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
+import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.cluster.PeerLinks;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -35,10 +36,12 @@ final class Peers implements Reloadable {
     final PeerLinks links;
     final NoOwnerRetry noOwnerRetry;
     private final WatchedFiles files;
+    private final Alarms alarms;
 
     private Peers(GatewayConfig config, CoreComponents core, ClusterCoordinator cluster) {
         // Start watching the TLS files before they are read, so that a change in between is not missed.
         FileWatch watch = FileWatch.loaded(files(config));
+        alarms = core.alarms;
         trust = new PeerTrust(config, core.clock);
         tls = new PeerTls(config, trust, core.clock);
         links = new PeerLinks(cluster, to -> tls.connect(to.address(), to.id()), core.ticker::nanos);
@@ -66,6 +69,11 @@ final class Peers implements Reloadable {
     @Override
     public List<WatchedFiles> files() {
         return List.of(files);
+    }
+
+    @Override
+    public void checkExpiry() {
+        trust.updateAlarms(alarms);
     }
 
     /**

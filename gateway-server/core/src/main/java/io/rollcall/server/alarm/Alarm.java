@@ -49,7 +49,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * remain active. If no valid files were ever loaded, the namespace is not served.
          */
         TRUST_POLICY,
-        /** A namespace's active trust bundle contains an expired CA certificate. */
+        /** A namespace's active trust bundle, or peer-ca, contains an expired CA certificate. */
         CA_EXPIRED,
         /** The gateway serves no namespace, because none is configured or none has valid trust files. */
         NO_NAMESPACE_SERVED,
@@ -64,8 +64,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         KEY_SET,
         /**
-         * A namespace's certificate revocation list is out of date. The list remains active, but newer revocations are
-         * missing.
+         * A certificate revocation list of a namespace, or in peer-crl, is out of date or is not signed by a trusted
+         * CA. Revocations may be missing.
          */
         REVOCATION_LIST,
         /**

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * could block the reader and a device could exhaust memory.
  */
 public final class SmallFile {
-    static final int MAX_BYTES = 32 << 20; // enough for a revocation list with a million entries
+    static final int MAX_BYTES = 32 << 20;
 
     private SmallFile() {}
 

@@ -2,17 +2,16 @@ package io.rollcall.server.identity;
 
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds candidate certification paths from a client certificate to a trust anchor. Paths are built by matching issuer
- * and subject names, without verifying signatures. Clients may send certificates in any order and may include roots,
- * duplicates, unrelated certificates and cross-signed CAs. Certificates that are not on any path are ignored (RFC 8446
- * §4.4.2).
+ * and subject names and key identifiers (RFC 4158 §3.5.12), without verifying signatures. Clients may send certificates
+ * in any order and may include roots, duplicates, unrelated certificates and cross-signed CAs. Certificates that are
+ * not on any path are ignored (RFC 8446 §4.4.2).
  *
  * <p>For example, assume that the trust bundle contains only "root". The client sends its leaf certificate and two
  * versions of the intermediate CA, one issued by "root" and one by "old root". Each arrow means "is issued by":
@@ -22,8 +21,8 @@ import javax.security.auth.x500.X500Principal;
  *   leaf ──► intermediate ──► old root   not a candidate, because "old root" is not a trust anchor
  * </pre>
  *
- * The search is bounded because its input is untrusted, and validating each candidate costs up to
- * {@value #MAX_PATH_LENGTH} signature verifications.
+ * The search is bounded because its input is untrusted. Regardless of the bundle and the chain, validating all
+ * candidates costs at most {@value #MAX_SIGNATURES} signature verifications (I4).
  */
 final class CandidatePaths {
     /**
@@ -36,18 +35,16 @@ final class CandidatePaths {
     /** The maximum number of certificates in a path, including the leaf but not the trust anchor. */
     static final int MAX_PATH_LENGTH = 5;
 
-    /**
-     * The base limit on the number of candidate paths. When an issuer name matches trust anchors, the search raises the
-     * limit by the number of matching anchors, so that each anchor can be tried.
-     */
-    private static final int MAX_CANDIDATES = 8;
+    /** The maximum total length of all candidate paths. Each certificate on a path has one signature to verify. */
+    static final int MAX_SIGNATURES = 8;
 
     private static final int MAX_STEPS = 200;
 
-    private final Map<X500Principal, List<TrustedCa>> authorities;
-    private final List<X509Certificate> intermediates;
+    private final TrustBundle bundle;
+    private final List<X509Certificate> intermediates = new ArrayList<>();
     private final List<Candidate> found = new ArrayList<>();
-    private int candidateLimit;
+    private @Nullable String limitReached;
+    private int signatures;
     private int steps;
 
     /**
@@ -60,50 +57,69 @@ final class CandidatePaths {
         }
     }
 
-    private CandidatePaths(Map<X500Principal, List<TrustedCa>> authorities, List<X509Certificate> intermediates) {
-        this.authorities = authorities;
-        this.intermediates = intermediates;
-        this.candidateLimit = MAX_CANDIDATES;
+    /**
+     * Searches for the candidate paths.
+     *
+     * @param sent the certificates that the client sent, leaf first
+     */
+    CandidatePaths(List<X509Certificate> sent, TrustBundle bundle) {
+        this.bundle = bundle;
+        X509Certificate leaf = sent.get(0);
+        for (X509Certificate certificate : sent.subList(1, sent.size())) {
+            if (isReadable(certificate)
+                    && !certificate.equals(leaf)
+                    && !bundle.authorities().contains(certificate)
+                    && !intermediates.contains(certificate)) {
+                addIntermediate(certificate);
+            }
+        }
+        extend(new ArrayList<>(List.of(leaf)));
     }
 
     /**
      * Returns the candidate paths. If the client sent its certificates in an order that already forms a path, that path
-     * comes first in the result.
-     *
-     * @param sent the certificates that the client sent, leaf first
-     * @param authorities the trust anchors, by subject name
+     * comes first.
      */
-    static List<Candidate> of(List<X509Certificate> sent, Map<X500Principal, List<TrustedCa>> authorities) {
-        Set<X509Certificate> seen = new HashSet<>();
-        authorities.values().forEach(sameSubject -> sameSubject.forEach(ca -> seen.add(ca.certificate())));
-        X509Certificate leaf = sent.get(0);
-        seen.add(leaf);
-        List<X509Certificate> intermediates = sent.stream()
-                .skip(1)
-                .filter(certificate -> isReadable(certificate) && seen.add(certificate))
-                .toList();
-        CandidatePaths paths = new CandidatePaths(authorities, intermediates);
-        paths.extend(new ArrayList<>(List.of(leaf)));
-        return paths.found;
+    List<Candidate> candidates() {
+        return found;
+    }
+
+    /** Describes a limit that may have excluded a valid path, or returns empty if no limit was reached. */
+    Optional<String> limitReached() {
+        return Optional.ofNullable(limitReached);
+    }
+
+    private void addIntermediate(X509Certificate certificate) {
+        CertificateLimits.violation(certificate)
+                .ifPresentOrElse(
+                        violation -> limitReached = "'" + PresentedCertificate.subject(certificate)
+                                + "' was ignored because it " + violation,
+                        () -> intermediates.add(certificate));
     }
 
     private void extend(List<X509Certificate> path) {
-        X500Principal issuer = path.get(path.size() - 1).getIssuerX500Principal();
-        List<TrustedCa> anchors = authorities.getOrDefault(issuer, List.of());
-        candidateLimit = Math.max(candidateLimit, MAX_CANDIDATES + anchors.size());
-        for (TrustedCa anchor : anchors) {
-            if (found.size() < candidateLimit) {
-                found.add(new Candidate(path, anchor));
+        X509Certificate last = path.get(path.size() - 1);
+        X500Principal issuer = last.getIssuerX500Principal();
+        Optional<String> keyId = Extensions.authorityKeyId(last);
+        for (TrustedCa anchor : bundle.possibleIssuers(issuer, keyId)) {
+            if (signatures + path.size() > MAX_SIGNATURES) {
+                limitReached = "there are too many possible issuers to try them all; issue certificates with an"
+                        + " authority key identifier, or remove unused CAs of the same name";
+                return;
             }
+            signatures += path.size();
+            found.add(new Candidate(path, anchor));
         }
         if (path.size() == MAX_PATH_LENGTH) {
             return;
         }
         for (X509Certificate next : intermediates) {
-            if (found.size() >= candidateLimit || ++steps > MAX_STEPS) {
+            if (++steps > MAX_STEPS) {
                 return;
             }
-            if (next.getSubjectX500Principal().equals(issuer) && !path.contains(next)) {
+            if (next.getSubjectX500Principal().equals(issuer)
+                    && Extensions.mayBeSameKey(keyId, Extensions.subjectKeyId(next))
+                    && !path.contains(next)) {
                 path.add(next);
                 extend(path);
                 path.remove(path.size() - 1);

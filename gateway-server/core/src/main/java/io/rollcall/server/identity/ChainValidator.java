@@ -10,33 +10,47 @@ import java.util.List;
 final class ChainValidator {
     private ChainValidator() {}
 
+    /** Checks the number of certificates in a chain. Call this method before parsing any of the certificates. */
+    static void requireLength(X509Certificate[] sent) throws CertificateRefusedException {
+        if (sent.length > CandidatePaths.MAX_CHAIN_LENGTH) {
+            throw new CertificateRefusedException(
+                    Reason.CERTIFICATE_CHAIN_TOO_LONG,
+                    "the certificate chain is too long: expected at most " + CandidatePaths.MAX_CHAIN_LENGTH
+                            + " certificates, found " + sent.length);
+        }
+    }
+
     /**
-     * Validates a certificate chain and returns the time at which it expires. If there are several certification paths,
+     * Validates a certificate chain and returns a valid path. If there are several certification paths,
      * one valid path is sufficient.
      *
      * @param sent the leaf, followed by the other certificates in any order
-     * @return the earliest expiry time of any certificate on the valid path, including the trust anchor, in
-     *     milliseconds since the Unix epoch
      * @throws CertificateRefusedException if every certification path is invalid or contains a revoked certificate. If
      *     the paths fail for different reasons, a specific reason such as expiry is reported in preference to
      *     CERTIFICATE_UNTRUSTED.
      */
-    static long validate(TrustBundle bundle, RevocationList revocations, X509Certificate[] sent, Instant now)
+    static ValidPath validate(TrustBundle bundle, RevocationList revocations, X509Certificate[] sent, Instant now)
             throws CertificateRefusedException {
         CertificateRefusedException failure = null; // Created only on failure, because stack traces are expensive.
-        for (Candidate candidate : bundle.candidates(sent)) {
+        CandidatePaths paths = new CandidatePaths(List.of(sent), bundle);
+        for (Candidate candidate : paths.candidates()) {
             try {
-                return checkRevocationAndGetExpiry(PathValidator.validate(candidate, now), revocations);
+                List<X509Certificate> path = PathValidator.validate(candidate, now);
+                requireNotRevoked(path, revocations);
+                return ValidPath.of(path, sent);
             } catch (CertificateRefusedException e) {
                 failure = failure == null || failure.reason() == Reason.CERTIFICATE_UNTRUSTED ? e : failure;
             }
         }
-        throw failure == null ? PathValidator.untrusted(null) : failure;
+        CertificateRefusedException refused = failure == null ? PathValidator.untrusted(null) : failure;
+        throw paths.limitReached()
+                .map(limit -> new CertificateRefusedException(
+                        refused.reason(), refused.getMessage() + " (" + limit + ")", refused))
+                .orElse(refused);
     }
 
-    private static long checkRevocationAndGetExpiry(List<X509Certificate> path, RevocationList revocations)
+    private static void requireNotRevoked(List<X509Certificate> path, RevocationList revocations)
             throws CertificateRefusedException {
-        long expiry = Long.MAX_VALUE;
         for (X509Certificate certificate : path) {
             if (revocations.contains(certificate)) {
                 throw new CertificateRefusedException(
@@ -46,8 +60,6 @@ final class ChainValidator {
                                 : "'" + PresentedCertificate.subject(certificate)
                                         + "' in the certification path is revoked by a CRL");
             }
-            expiry = Math.min(expiry, certificate.getNotAfter().toInstant().toEpochMilli());
         }
-        return expiry;
     }
 }

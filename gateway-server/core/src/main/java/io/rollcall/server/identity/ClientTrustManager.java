@@ -57,11 +57,10 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
      * The result of validating a certificate.
      *
      * @param generation the generation (version number) of the trust policy that the certificate was validated against
-     * @param validUntilMillis the time at which the certification path expires, in milliseconds since the epoch
      */
-    record Validation(SpiffeId id, long generation, long validUntilMillis) {
+    record Validation(SpiffeId id, long generation, ValidPath path) {
         boolean isCurrent(long currentGeneration, long nowMillis) {
-            return generation == currentGeneration && nowMillis <= validUntilMillis;
+            return generation == currentGeneration && nowMillis <= path.validUntilMillis();
         }
     }
 
@@ -72,11 +71,20 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
      * @throws CertificateRefusedException if the chain does not identify a valid node or operator
      */
     Validation validate(X509Certificate[] chain) throws CertificateRefusedException {
+        return validate(chain, null);
+    }
+
+    /**
+     * Like {@link #validate(X509Certificate[])}, but verifies no signature if {@code previous} is still a valid path.
+     *
+     * @param previous the result of an earlier validation of the same chain, or null if there is none
+     */
+    Validation validate(X509Certificate[] chain, @Nullable ValidPath previous) throws CertificateRefusedException {
         if (chain.length == 0) {
             throw new CertificateRefusedException(Reason.CERTIFICATE_MISSING, "the client presented no certificate");
         }
         try {
-            return validateChain(chain);
+            return validateChain(chain, previous);
         } catch (CertificateRefusedException e) {
             throw e.withCertificate(describe(chain[0]));
         } catch (CertificateException | RuntimeException e) {
@@ -89,13 +97,9 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private Validation validateChain(X509Certificate[] chain) throws CertificateException {
-        if (chain.length > CandidatePaths.MAX_CHAIN_LENGTH) {
-            throw new CertificateRefusedException(
-                    Reason.CERTIFICATE_CHAIN_TOO_LONG,
-                    "the certificate chain is too long: expected at most " + CandidatePaths.MAX_CHAIN_LENGTH
-                            + " certificates, found " + chain.length);
-        }
+    private Validation validateChain(X509Certificate[] chain, @Nullable ValidPath previous)
+            throws CertificateException {
+        ChainValidator.requireLength(chain);
         requireLeafFirst(chain);
         SpiffeId id = LeafValidator.identify(chain[0]);
         TrustPolicy policy = policies.find(id.caller().namespace());
@@ -109,8 +113,10 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         if (cached != null && cached.isCurrent(policy.generation(), now.toEpochMilli())) {
             return cached;
         }
-        Validation validation = new Validation(
-                id.withNamespace(policy.namespace()), policy.generation(), policy.validateChain(chain, now));
+        ValidPath path = previous != null && previous.isStillValid(policy.material(), chain, now)
+                ? previous
+                : policy.material().validate(chain, now);
+        Validation validation = new Validation(id.withNamespace(policy.namespace()), policy.generation(), path);
         // Check the blocklist after path validation, so that a client cannot use forged certificates to find out which
         // serial numbers are blocked.
         if (policies.isBlocked(validation.id().caller(), chain[0])) {

@@ -29,6 +29,7 @@ public final class Connection {
     private final Authentication certificateOnly;
     private volatile @Nullable Authentication last;
     private volatile boolean skipNextSweep;
+    private volatile long lastFreeVerificationMillis;
     private final AtomicReference<@Nullable RefusedException> refusal = new AtomicReference<>();
 
     /**
@@ -92,6 +93,15 @@ public final class Connection {
         return last;
     }
 
+    /** Returns when a token was last verified without charging the {@link SignatureBudget}, or 0 if none was. */
+    long lastFreeVerificationMillis() {
+        return lastFreeVerificationMillis;
+    }
+
+    void setLastFreeVerificationMillis(long millis) {
+        lastFreeVerificationMillis = millis;
+    }
+
     Authentication accept(VerifiedToken token) {
         Authentication accepted = new Authentication(this, token, identity.withToken(token.id()));
         last = accepted;
@@ -124,7 +134,7 @@ public final class Connection {
 
     /**
      * Refuses all further calls, but leaves the connection open so that the client has time to receive the refusal. The
-     * next periodic check ({@link Connections#sweep}) skips this connection, and the following check closes it.
+     * next periodic check ({@link ConnectionSweeper}) skips this connection, and the following check closes it.
      */
     void refuse(RefusedException reason) {
         if (refusal.compareAndSet(null, reason)) {
@@ -133,7 +143,7 @@ public final class Connection {
     }
 
     /**
-     * Returns whether the periodic check ({@link Connections#sweep}) should skip this connection. After
+     * Returns whether the periodic check ({@link ConnectionSweeper}) should skip this connection. After
      * {@link #refuse}, only the first invocation of this method returns true.
      */
     boolean consumeSweepSkip() {

@@ -6,16 +6,15 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.quota.NamespaceQuotas;
-import io.rollcall.server.watchdog.OutOfMemory;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,9 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks open connections and checks that their credentials are still valid. A connection is checked on each of its
  * calls. Because connections and streams may be idle for hours, all of them are also checked periodically; this check
- * is called a sweep. A client certificate is validated again only if its namespace's trust policy has a new generation
- * (version number). For example, suppose that a connection was validated under generation 7. The next check does the
- * following:
+ * is called a sweep (see {@link ConnectionSweeper}). A client certificate is validated again only if its namespace's
+ * trust policy has a new generation (version number). For example, suppose that a connection was validated under
+ * generation 7. The next check does the following:
  *
  * <pre>
  *   current generation   client certificate    action
@@ -53,12 +52,9 @@ public final class Connections {
     private final TokenCache tokens;
     private final IdentityListener listener;
     private final Clock clock;
-    private final Set<Connection> open = ConcurrentHashMap.newKeySet();
-    private final Map<NamespaceName, Integer> counts = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
     private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
-
-    private final AtomicBoolean isSweepDue = new AtomicBoolean();
 
     /**
      * @param quotas provides the connection limit of each namespace
@@ -86,11 +82,10 @@ public final class Connections {
      * open, and the following sweep closes it.
      */
     void opened(Connection connection) {
-        open.add(connection);
         byCaller.merge(connection.caller(), List.of(connection), Connections::concat);
         NamespaceName namespace = connection.caller().namespace();
         int limit = quotas.of(namespace).get(Setting.QUOTA_CONNECTIONS);
-        if (counts.merge(namespace, 1, Integer::sum) > limit) {
+        if (add(namespace, connection) > limit) {
             RefusedException full = Refusal.TOO_MANY_CONNECTIONS
                     .because("this namespace has too many open connections (expected: at most " + limit + ")")
                     .retryAfter(RETRY_WHEN_FULL);
@@ -99,11 +94,24 @@ public final class Connections {
         }
     }
 
+    /** Adds a connection, and returns the number of connections that the namespace had at that moment. */
+    private int add(NamespaceName namespace, Connection connection) {
+        AtomicInteger count = new AtomicInteger();
+        open.compute(namespace, (name, before) -> {
+            Set<Connection> all = before == null ? ConcurrentHashMap.newKeySet() : before;
+            all.add(connection);
+            count.set(all.size());
+            return all;
+        });
+        return count.get();
+    }
+
     void closed(Connection connection) {
-        if (open.remove(connection)) {
+        NamespaceName namespace = connection.caller().namespace();
+        Set<Connection> sameNamespace = open.get(namespace);
+        if (sameNamespace != null && sameNamespace.remove(connection)) {
             byCaller.computeIfPresent(connection.caller(), (caller, all) -> without(connection, all));
-            counts.computeIfPresent(
-                    connection.caller().namespace(), (namespace, count) -> count == 1 ? null : count - 1);
+            open.computeIfPresent(namespace, (name, all) -> all.isEmpty() ? null : all);
         }
     }
 
@@ -127,17 +135,19 @@ public final class Connections {
 
     /** Returns the number of open connections in a namespace, including those that are about to be closed. */
     public int count(NamespaceName namespace) {
-        return counts.getOrDefault(namespace, 0);
+        return open.getOrDefault(namespace, Set.of()).size();
     }
 
     /** Returns the total number of open connections. */
     public int size() {
-        return open.size();
+        return open.values().stream().mapToInt(Set::size).sum();
     }
 
     /** Closes all open streams with the given refusal. Their connections stay open. */
     public void closeStreams(RefusedException reason) {
-        open.forEach(connection -> connection.streams().forEach(stream -> stream.abort(reason)));
+        open.values().stream()
+                .flatMap(Set::stream)
+                .forEach(connection -> connection.streams().forEach(stream -> stream.abort(reason)));
     }
 
     long now() {
@@ -155,7 +165,7 @@ public final class Connections {
         if (refusal != null) {
             throw refusal;
         }
-        if (now > connection.validation().validUntilMillis()) {
+        if (now > connection.validation().path().validUntilMillis()) {
             throw close(
                     connection,
                     Refusal.CERTIFICATE_REQUIRED
@@ -171,7 +181,8 @@ public final class Connections {
         }
         if (policy.generation() != connection.validation().generation()) {
             try {
-                connection.setValidation(trust.validate(connection.chain()));
+                connection.setValidation(trust.validate(
+                        connection.chain(), connection.validation().path()));
             } catch (CertificateException e) {
                 log.info(
                         "Disconnecting {} because its certificate is no longer valid: {}",
@@ -206,41 +217,13 @@ public final class Connections {
         }
     }
 
-    /**
-     * Schedules a {@link #sweep} (a check of all connections) without blocking. If a sweep is already scheduled and has
-     * not started yet, no second sweep is scheduled.
-     */
-    public void sweepSoon(Executor executor) {
-        if (isSweepDue.compareAndSet(false, true)) {
-            executor.execute(() -> {
-                // Clear the flag first, so that calling sweepSoon() while this sweep is running schedules another
-                // sweep.
-                isSweepDue.set(false);
-                sweep();
-            });
-        }
+    /** Returns a live view of the open connections of each namespace that has any. */
+    Map<NamespaceName, Set<Connection>> byNamespace() {
+        return Collections.unmodifiableMap(open);
     }
 
-    /**
-     * Closes connections and streams whose credentials are no longer valid. Call this every second and after every
-     * trust policy change.
-     */
-    public void sweep() {
-        for (Connection connection : open) {
-            try {
-                sweep(connection);
-            } catch (RuntimeException | Error e) {
-                OutOfMemory.exitIfOutOfMemory(e);
-                // One failure must not prevent the remaining connections from being checked.
-                log.error(
-                        "Failed to check a connection of {}; the next periodic check will retry",
-                        connection.caller(),
-                        e);
-            }
-        }
-    }
-
-    private void sweep(Connection connection) {
+    /** Closes the connection, or some of its streams, if their credentials are no longer valid. */
+    void sweep(Connection connection) {
         if (connection.consumeSweepSkip()) {
             return;
         }

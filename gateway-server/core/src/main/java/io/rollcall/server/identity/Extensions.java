@@ -3,6 +3,7 @@ package io.rollcall.server.identity;
 import java.math.BigInteger;
 import java.security.cert.X509Extension;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /** Decodes certificate and CRL extensions that the JDK exposes only as DER (X.690 §8.7). */
@@ -10,9 +11,15 @@ final class Extensions {
     static final String CRL_NUMBER = "2.5.29.20"; // RFC 5280 §5.2.3
     static final String ISSUING_DISTRIBUTION_POINT = "2.5.29.28"; // RFC 5280 §5.2.5
     static final String NAME_CONSTRAINTS = "2.5.29.30"; // RFC 5280 §4.2.1.10
+    static final String CERTIFICATE_POLICIES = "2.5.29.32"; // RFC 5280 §4.2.1.4
+    static final String POLICY_MAPPINGS = "2.5.29.33"; // RFC 5280 §4.2.1.5
+    private static final String SUBJECT_KEY_IDENTIFIER = "2.5.29.14"; // RFC 5280 §4.2.1.2
+    private static final String AUTHORITY_KEY_IDENTIFIER = "2.5.29.35"; // RFC 5280 §4.2.1.1
 
     private static final int INTEGER = 0x02;
     private static final int OCTET_STRING = 0x04;
+    private static final int SEQUENCE = 0x30;
+    private static final byte KEY_IDENTIFIER_FIELD = (byte) 0x80;
 
     private Extensions() {}
 
@@ -32,6 +39,39 @@ final class Extensions {
      */
     static Optional<BigInteger> crlNumber(X509Extension crl) {
         return value(crl, CRL_NUMBER).map(der -> new BigInteger(content(der, INTEGER)));
+    }
+
+    /** Returns the identifier of the certificate's own key in hex, or empty if it is absent or malformed. */
+    static Optional<String> subjectKeyId(X509Extension certificate) {
+        try {
+            return value(certificate, SUBJECT_KEY_IDENTIFIER)
+                    .map(der -> HexFormat.of().formatHex(content(der, OCTET_STRING)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // A key identifier is only a hint for finding the issuer.
+        }
+    }
+
+    /**
+     * Returns the identifier of the key that signed a certificate or CRL in hex, or empty if it is absent or malformed.
+     */
+    static Optional<String> authorityKeyId(X509Extension signed) {
+        try {
+            // The identifier is the first field, and is optional. The issuer's name and serial number may follow.
+            return value(signed, AUTHORITY_KEY_IDENTIFIER)
+                    .map(der -> content(der, SEQUENCE))
+                    .filter(fields -> fields.length > 2
+                            && fields[0] == KEY_IDENTIFIER_FIELD
+                            && fields[1] > 0
+                            && 2 + fields[1] <= fields.length)
+                    .map(fields -> HexFormat.of().formatHex(fields, 2, 2 + fields[1]));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // A key identifier is only a hint for finding the issuer.
+        }
+    }
+
+    /** Returns false only if both key identifiers are present and differ. */
+    static boolean mayBeSameKey(Optional<String> left, Optional<String> right) {
+        return left.isEmpty() || right.isEmpty() || left.equals(right);
     }
 
     /** Returns the content octets of the single DER value in {@code der}. */

@@ -10,6 +10,7 @@ import java.net.HttpURLConnection;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,12 +30,18 @@ final class JwksDownloader implements ResourceRetriever {
 
     private final Duration timeout;
     private final ScheduledExecutorService watchdog;
+    private final Executor disconnector;
     private final ServerTrust trust;
 
-    /** @param watchdog the executor that aborts downloads at the deadline. The caller must shut this executor down. */
-    JwksDownloader(Duration timeout, ScheduledExecutorService watchdog, ServerTrust trust) {
+    /**
+     * @param watchdog detects the deadline of a download. The caller must shut this executor down.
+     * @param disconnector aborts the download. Aborting blocks while a read is in progress, and the server controls the
+     *     duration of that read, so this executor must not have threads that other tenants depend on (I4).
+     */
+    JwksDownloader(Duration timeout, ScheduledExecutorService watchdog, Executor disconnector, ServerTrust trust) {
         this.timeout = timeout;
         this.watchdog = watchdog;
+        this.disconnector = disconnector;
         this.trust = trust;
     }
 
@@ -56,7 +63,7 @@ final class JwksDownloader implements ResourceRetriever {
                 () -> {
                     // Set the flag before disconnecting, so that the failed read is reported as a timeout.
                     timedOut.set(true);
-                    connection.disconnect();
+                    disconnector.execute(connection::disconnect);
                 },
                 millis,
                 TimeUnit.MILLISECONDS);
@@ -78,7 +85,7 @@ final class JwksDownloader implements ResourceRetriever {
     }
 
     /**
-     * Connects and reads the response. The watchdog thread disconnects the connection at the deadline, but that has no
+     * Connects and reads the response. Another thread disconnects the connection at the deadline, but that has no
      * effect if the connection is not established yet. This method therefore checks {@code timedOut} after connecting.
      */
     private static Resource read(HttpURLConnection connection, AtomicBoolean timedOut) throws IOException {
@@ -96,8 +103,8 @@ final class JwksDownloader implements ResourceRetriever {
     }
 
     /**
-     * Reads the response body and checks {@code timedOut} after each read. This check is needed because the watchdog
-     * thread cannot abort a download while the server is sending data slowly. To disconnect, the watchdog needs the
+     * Reads the response body and checks {@code timedOut} after each read. This check is needed because another
+     * thread cannot abort a download while the server is sending data slowly. To disconnect, that thread needs the
      * input stream's lock, which the reading thread holds almost constantly.
      */
     private static byte[] read(InputStream body, AtomicBoolean timedOut) throws IOException {

@@ -31,6 +31,7 @@ final class KeySetReader {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
+    private static final int MAX_FILE_BYTES = 1 << 20; // One thread parses the files of all tenants (I4).
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private final JWSAlgorithm defaultRsaAlgorithm;
@@ -44,7 +45,12 @@ final class KeySetReader {
     TokenKeys load(URI address) {
         Path file = Path.of(address);
         try {
-            return parse("signing keys in " + file, new String(SmallFile.bytes(file), StandardCharsets.UTF_8));
+            byte[] content = SmallFile.bytes(file);
+            if (content.length > MAX_FILE_BYTES) {
+                throw new IllegalArgumentException("signing keys: " + file + " has " + content.length
+                        + " bytes (expected: at most " + MAX_FILE_BYTES + "); remove the keys that are no longer used");
+            }
+            return parse("signing keys in " + file, new String(content, StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "signing keys: " + file + " "

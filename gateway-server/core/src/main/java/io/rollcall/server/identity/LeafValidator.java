@@ -5,6 +5,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +39,8 @@ final class LeafValidator {
     /**
      * Returns the certificate's single URI SAN.
      *
-     * @throws CertificateRefusedException if the certificate is not valid for TLS client authentication, or does not
-     *     have exactly one URI SAN
+     * @throws CertificateRefusedException if the certificate is not valid for TLS client authentication, does not
+     *     have exactly one URI SAN, or exceeds the {@link CertificateLimits}
      */
     static String uri(X509Certificate leaf) throws CertificateRefusedException {
         boolean[] usage = leaf.getKeyUsage();
@@ -62,6 +63,10 @@ final class LeafValidator {
         }
         if (purposes != null && !purposes.contains(CLIENT_AUTH)) {
             throw profileViolation("the certificate's extendedKeyUsage, if present, must include clientAuth");
+        }
+        Optional<String> violation = CertificateLimits.violation(leaf);
+        if (violation.isPresent()) {
+            throw profileViolation("the certificate " + violation.get());
         }
         return uri;
     }

@@ -36,6 +36,7 @@ final class PathValidator {
      */
     static List<X509Certificate> validate(Candidate candidate, Instant at) throws CertificateRefusedException {
         try {
+            requireFewConstrainedNames(candidate);
             pkix(candidate, at);
             candidate.authority().checkConstraints(candidate.path(), Date.from(at));
             requireStrong(candidate.path());
@@ -49,6 +50,23 @@ final class PathValidator {
                         candidate.path().stream(),
                         Stream.of(candidate.authority().certificate()))
                 .toList();
+    }
+
+    private static void requireFewConstrainedNames(Candidate candidate) throws CertificateRefusedException {
+        List<X509Certificate> path = candidate.path();
+        if (candidate.authority().nameConstraints().isEmpty()
+                && path.stream()
+                        .allMatch(certificate -> certificate.getExtensionValue(Extensions.NAME_CONSTRAINTS) == null)) {
+            return;
+        }
+        for (X509Certificate certificate : path) {
+            Optional<String> violation = CertificateLimits.violationUnderNameConstraints(certificate);
+            if (violation.isPresent()) {
+                throw new CertificateRefusedException(
+                        Reason.CERTIFICATE_CONSTRAINT,
+                        name(path, certificate) + "is subject to name constraints and " + violation.get());
+            }
+        }
     }
 
     private static void pkix(Candidate candidate, Instant at) throws CertificateRefusedException {

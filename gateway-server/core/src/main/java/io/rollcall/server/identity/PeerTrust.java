@@ -1,5 +1,6 @@
 package io.rollcall.server.identity;
 
+import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.Refusal;
@@ -10,13 +11,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies during the TLS handshake that a peer (another gateway) belongs to the same gateway cluster as this gateway.
@@ -30,14 +30,14 @@ public final class PeerTrust {
 
     private final String trustDomain;
     private final Clock clock;
-    private volatile TrustMaterial active;
+    private volatile Loaded active;
 
     /**
      * The loaded peer trust bundle and CRLs.
      *
      * @param generation incremented on each reload, which causes peer certificates to be validated again
      */
-    private record TrustMaterial(long generation, TrustBundle bundle, RevocationList revocations) {}
+    private record Loaded(long generation, TrustMaterial material) {}
 
     private record Validation(long generation, long validUntilMillis) {}
 
@@ -45,7 +45,7 @@ public final class PeerTrust {
     public PeerTrust(GatewayConfig config, Clock clock) {
         this.trustDomain = config.get(Setting.TRUST_DOMAIN);
         this.clock = clock;
-        this.active = load(config, null);
+        this.active = new Loaded(1, TrustMaterial.ofPeers(config, clock.instant()));
     }
 
     /**
@@ -53,22 +53,15 @@ public final class PeerTrust {
      * the previously loaded CAs and CRLs stay active.
      */
     public void reload(GatewayConfig config) {
-        active = load(config, active);
+        Instant now = clock.instant();
+        TrustMaterial loaded = TrustMaterial.ofPeers(config, now);
+        loaded.requireCanReplace(active.material, now);
+        active = new Loaded(active.generation + 1, loaded);
     }
 
-    private TrustMaterial load(GatewayConfig config, @Nullable TrustMaterial previous) {
-        Instant now = clock.instant();
-        TrustBundle bundle = TrustBundle.load(
-                "peer-ca",
-                config.get(Setting.PEER_CA).orElseThrow(),
-                config.get(Setting.DEV),
-                previous == null ? Set.of() : previous.bundle.authorities(),
-                now);
-        RevocationList revocations = config.get(Setting.PEER_CRL)
-                .map(file -> RevocationList.load(
-                        "peer-crl", file, bundle, previous == null ? Set.of() : previous.revocations.crls(), now))
-                .orElse(RevocationList.NONE);
-        return new TrustMaterial(previous == null ? 1 : previous.generation + 1, bundle, revocations);
+    /** Raises or clears the alarms about expired peer CAs, and about outdated or unverified peer CRLs. */
+    public void updateAlarms(Alarms alarms) {
+        new TrustAlarms(alarms, Optional.empty()).update(active.material, clock.instant());
     }
 
     /** Another gateway, identified by the certificate that it presented. Thread-safe. */
@@ -135,6 +128,7 @@ public final class PeerTrust {
         if (chain.length == 0) {
             throw new CertificateRefusedException(Reason.CERTIFICATE_MISSING, "the peer presented no certificate");
         }
+        ChainValidator.requireLength(chain);
         String uri = LeafValidator.uri(chain[0]);
         Matcher parts = ID.matcher(uri);
         if (!parts.matches() || !parts.group(1).equals(trustDomain)) {
@@ -145,10 +139,10 @@ public final class PeerTrust {
     }
 
     private Validation validate(X509Certificate[] chain) throws CertificateRefusedException {
-        TrustMaterial current = active;
+        Loaded current = active;
         return new Validation(
                 current.generation,
-                ChainValidator.validate(current.bundle, current.revocations, chain, clock.instant()));
+                current.material.validate(chain, clock.instant()).validUntilMillis());
     }
 
     /** Returns a trust manager for incoming connections, which accepts any gateway of the gateway cluster. */

@@ -15,6 +15,10 @@ import java.util.List;
 
 /** Reads PEM files. Every error message includes the file's purpose, its path and the expected content. */
 public final class PemFile {
+    // One thread parses the files of all tenants, so their sizes are limited (I4).
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_CRL_BYTES = 4 << 20; // about 80,000 entries in PEM
+
     private PemFile() {}
 
     /** Parses one type of PEM object. */
@@ -29,7 +33,7 @@ public final class PemFile {
      * @throws IllegalArgumentException if the file cannot be read or contains no certificate
      */
     public static List<X509Certificate> certificates(String purpose, Path file) {
-        return read(purpose, file, Pem::certificates);
+        return read(purpose, file, MAX_BYTES, Pem::certificates);
     }
 
     /**
@@ -53,7 +57,7 @@ public final class PemFile {
      * @throws IllegalArgumentException if the file cannot be read or contains no CRL
      */
     static List<X509CRL> revocationLists(String purpose, Path file) {
-        return read(purpose, file, Pem::revocationLists);
+        return read(purpose, file, MAX_CRL_BYTES, Pem::revocationLists);
     }
 
     /**
@@ -63,12 +67,17 @@ public final class PemFile {
      * @throws IllegalArgumentException if the file contains no such key. The message never includes file content.
      */
     public static PrivateKey privateKey(String purpose, Path file) {
-        return read(purpose, file, Pem::privateKey);
+        return read(purpose, file, MAX_BYTES, Pem::privateKey);
     }
 
-    private static <T> T read(String purpose, Path file, Reader<T> reader) {
+    private static <T> T read(String purpose, Path file, int maxBytes, Reader<T> reader) {
         try {
-            return reader.read(SmallFile.bytes(file));
+            byte[] content = SmallFile.bytes(file);
+            if (content.length > maxBytes) {
+                throw new IllegalArgumentException(purpose + ": " + file + " has " + content.length
+                        + " bytes (expected: at most " + maxBytes + "); remove the entries that are no longer needed");
+            }
+            return reader.read(content);
         } catch (PemException e) {
             throw new IllegalArgumentException(purpose + ": " + file + " " + e.getMessage(), e);
         } catch (IOException e) {

@@ -37,8 +37,6 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
      */
     private static final int MAX_RSA_BITS = 4096;
 
-    private static final int MAX_RSA_EXPONENT_BITS = 32;
-
     /** Returns the {@code kid}, or an empty string if the key has none. */
     String kid() {
         return json.path("kid").isTextual() ? json.path("kid").textValue() : "";
@@ -153,9 +151,9 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
         if (!exponent.testBit(0) || exponent.compareTo(BigInteger.TWO) < 0) {
             throw unusable("the RSA exponent must be odd and at least 3");
         }
-        if (exponent.bitLength() > MAX_RSA_EXPONENT_BITS) {
+        if (exponent.bitLength() > CertificateLimits.MAX_RSA_EXPONENT_BITS) {
             throw unusable("the RSA exponent has " + exponent.bitLength() + " bits, but the maximum is "
-                    + MAX_RSA_EXPONENT_BITS);
+                    + CertificateLimits.MAX_RSA_EXPONENT_BITS);
         }
     }
 

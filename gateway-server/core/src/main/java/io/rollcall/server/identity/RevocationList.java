@@ -7,10 +7,11 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,17 +26,31 @@ import javax.security.auth.x500.X500Principal;
  * would only keep an even older CRL active. The rejection would also block the other changes in the same reload, such
  * as the revocation of a signing key.
  *
- * @param crls the CRLs in the file
+ * <p>For the same reason, a CRL that no CA in the trust bundle has signed only raises an alarm. Such a CRL is typically
+ * left over after its CA was removed. Its entries stay in effect, because a removed intermediate CA may still be
+ * trusted through its root. The entries are ignored only if another CA in the bundle has the same name, because that CA
+ * may reuse the serial numbers.
+ *
+ * @param source the purpose and path of the file, for error messages
+ * @param crls the versions of the CRLs that CAs in the trust bundle have signed
+ * @param unverified the issuers of the other CRLs in the file
  * @param serials the serial numbers of revoked certificates, by issuer
- * @param nextUpdate the earliest {@code nextUpdate} time of the CRLs
+ * @param nextUpdate the earliest {@code nextUpdate} time of the verified CRLs
  */
-record RevocationList(Set<X509CRL> crls, Map<X500Principal, Set<BigInteger>> serials, Optional<Instant> nextUpdate) {
-    static final RevocationList NONE = new RevocationList(Set.of(), Map.of(), Optional.empty());
+record RevocationList(
+        String source,
+        List<CrlVersion> crls,
+        List<X500Principal> unverified,
+        Map<X500Principal, Set<BigInteger>> serials,
+        Optional<Instant> nextUpdate) {
+    static final RevocationList NONE = new RevocationList("", List.of(), List.of(), Map.of(), Optional.empty());
 
+    private static final int MAX_CRLS = TrustBundle.MAX_CAS;
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
     RevocationList {
-        crls = Set.copyOf(crls);
+        crls = List.copyOf(crls);
+        unverified = List.copyOf(unverified);
         serials = Map.copyOf(serials);
     }
 
@@ -44,42 +59,56 @@ record RevocationList(Set<X509CRL> crls, Map<X500Principal, Set<BigInteger>> ser
      *
      * @param purpose a description of the file for error messages, such as "revocation list of alpha" for namespace
      *     alpha
-     * @param activeCrls the CRLs that are currently active. If the CA that issued an active CRL has been removed from
-     *     the bundle, that CRL is skipped instead of rejected, so that a leftover CRL does not prevent the CA's
-     *     removal.
-     * @throws IllegalArgumentException if a CRL in the file is invalid. The message identifies the CRL.
+     * @throws IllegalArgumentException if the file exceeds a limit or contains an invalid CRL. The message identifies
+     *     the CRL.
      */
-    static RevocationList load(String purpose, Path file, TrustBundle bundle, Set<X509CRL> activeCrls, Instant now) {
-        Set<X509CRL> crls = new HashSet<>(PemFile.revocationLists(purpose, file));
+    static RevocationList load(String purpose, Path file, TrustBundle bundle, Instant now) {
+        String source = purpose + ": " + file;
+        List<X509CRL> all = PemFile.revocationLists(purpose, file);
+        if (all.size() > MAX_CRLS) {
+            throw new IllegalArgumentException(source + " contains " + all.size() + " CRLs (expected: at most "
+                    + MAX_CRLS + "); keep only the latest CRL of each CA");
+        }
+        List<CrlVersion> crls = new ArrayList<>();
+        List<X500Principal> unverified = new ArrayList<>();
         Map<X500Principal, Set<BigInteger>> serials = new HashMap<>();
         Stream.Builder<Instant> nextUpdates = Stream.builder();
-        for (X509CRL crl : crls) {
-            Optional<X509Certificate> signer = bundle.authorities().stream()
-                    .filter(ca -> isSignedBy(ca, crl))
-                    .findFirst();
-            if (signer.isEmpty()) {
-                if (activeCrls.contains(crl)) {
-                    continue;
-                }
-                throw new IllegalArgumentException(name(purpose, file, crl)
-                        + "is not signed by a CA in the trust bundle; use a CRL from one of those CAs");
+        for (X509CRL crl : all) {
+            X500Principal issuer = crl.getIssuerX500Principal();
+            Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
+            if (signer.isPresent()) {
+                check(crl, name(source, issuer), now);
+                crls.add(CrlVersion.of(crl, signer.get()));
+                Optional.ofNullable(crl.getNextUpdate()).ifPresent(date -> nextUpdates.add(date.toInstant()));
+            } else {
+                unverified.add(issuer);
             }
-            check(crl, name(purpose, file, crl), now);
-            if (!activeCrls.contains(crl)) {
-                requireNoRollback(crl, signer.get(), crls, activeCrls, name(purpose, file, crl));
+            if (signer.isPresent()
+                    || bundle.possibleIssuers(issuer, Optional.empty()).isEmpty()) {
+                Set<BigInteger> issuerSerials = serials.computeIfAbsent(issuer, any -> new HashSet<>());
+                entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
             }
-            if (crl.getNextUpdate() != null) {
-                nextUpdates.add(crl.getNextUpdate().toInstant());
-            }
-            Set<BigInteger> issuerSerials =
-                    serials.computeIfAbsent(crl.getIssuerX500Principal(), issuer -> new HashSet<>());
-            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
         }
-        return new RevocationList(crls, serials, nextUpdates.build().min(Comparator.naturalOrder()));
+        return new RevocationList(
+                source, crls, unverified, serials, nextUpdates.build().min(Comparator.naturalOrder()));
     }
 
-    private static String name(String purpose, Path file, X509CRL crl) {
-        return purpose + ": " + file + ": the CRL issued by '" + crl.getIssuerX500Principal() + "' ";
+    private static String name(String source, X500Principal issuer) {
+        return source + ": the CRL issued by '" + issuer + "' ";
+    }
+
+    private static Optional<X509Certificate> signer(X509CRL crl, TrustBundle bundle, String name) {
+        List<TrustedCa> candidates =
+                bundle.possibleIssuers(crl.getIssuerX500Principal(), Extensions.authorityKeyId(crl));
+        if (candidates.size() > TrustBundle.MAX_AMBIGUOUS_CAS) {
+            throw new IllegalArgumentException(
+                    name + "matches " + candidates.size() + " CAs by name (expected: at most "
+                            + TrustBundle.MAX_AMBIGUOUS_CAS + "); issue the CRL with an authority key identifier");
+        }
+        return candidates.stream()
+                .map(TrustedCa::certificate)
+                .filter(ca -> isSignedBy(ca, crl))
+                .findFirst();
     }
 
     private static void check(X509CRL crl, String name, Instant now) {
@@ -103,52 +132,26 @@ record RevocationList(Set<X509CRL> crls, Map<X500Principal, Set<BigInteger>> ser
     }
 
     /**
-     * Rejects {@code crl} if it is older than the active CRL from the same CA. Accepting an older CRL would undo the
-     * revocations that were made after it was issued. An older CRL is tolerated if the file also contains a CRL that is
-     * at least as recent as the active CRL.
+     * Refuses to replace the active CRL of a trusted CA with an older or unverified CRL, which would undo revocations.
+     * An older CRL is tolerated if the file also contains a CRL that is at least as recent as the active CRL.
+     *
+     * @param bundle the trust bundle that these CRLs were loaded with
      */
-    private static void requireNoRollback(
-            X509CRL crl, X509Certificate signer, Set<X509CRL> crls, Set<X509CRL> activeCrls, String name) {
-        for (X509CRL active : activeCrls) {
-            boolean hasNoNewer = crls.stream().allMatch(other -> !isSameScope(other, active) || isOlder(other, active));
-            if (isOlder(crl, active) && hasNoNewer && isSignedBy(signer, active)) {
-                throw new IllegalArgumentException(name + "is older (" + describeVersion(crl)
-                        + ") than the active CRL (" + describeVersion(active) + "); install the latest CRL");
+    void requireCanReplace(RevocationList active, TrustBundle bundle) {
+        for (CrlVersion previous : active.crls) {
+            List<CrlVersion> successors =
+                    crls.stream().filter(previous::hasSameScope).toList();
+            if (successors.isEmpty() && !unverified.isEmpty() && previous.isSignerIn(bundle)) {
+                throw new IllegalArgumentException(name(source, unverified.get(0))
+                        + "is not signed by a CA in the trust bundle, and the CRL of '" + previous.issuer()
+                        + "' is missing; use a CRL from that CA");
+            }
+            if (!successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(previous))) {
+                throw new IllegalArgumentException(name(source, previous.issuer()) + "is older ("
+                        + successors.get(0).describe() + ") than the active CRL (" + previous.describe()
+                        + "); install the latest CRL");
             }
         }
-    }
-
-    /** Returns whether two CRLs have the same issuer and scope, so that one supersedes the other (RFC 5280 §5.2.3). */
-    private static boolean isSameScope(X509CRL left, X509CRL right) {
-        return left.getIssuerX500Principal().equals(right.getIssuerX500Principal())
-                && Arrays.equals(
-                        left.getExtensionValue(Extensions.ISSUING_DISTRIBUTION_POINT),
-                        right.getExtensionValue(Extensions.ISSUING_DISTRIBUTION_POINT));
-    }
-
-    /**
-     * Returns whether {@code crl} is older than {@code reference}. Compares their CRL numbers, or their
-     * {@code thisUpdate} times if either CRL has no number.
-     */
-    private static boolean isOlder(X509CRL crl, X509CRL reference) {
-        if (!isSameScope(crl, reference)) {
-            return false;
-        }
-        Optional<BigInteger> number = Extensions.crlNumber(crl);
-        Optional<BigInteger> referenceNumber = Extensions.crlNumber(reference);
-        if (number.isPresent() && referenceNumber.isPresent()) {
-            return number.get().compareTo(referenceNumber.get()) < 0;
-        }
-        return crl.getThisUpdate()
-                .toInstant()
-                .isBefore(reference.getThisUpdate().toInstant());
-    }
-
-    private static String describeVersion(X509CRL crl) {
-        return Extensions.crlNumber(crl)
-                        .map(number -> "number " + number + ", issued ")
-                        .orElse("issued ")
-                + crl.getThisUpdate().toInstant();
     }
 
     private static Set<? extends X509CRLEntry> entries(X509CRL crl) {
@@ -158,7 +161,7 @@ record RevocationList(Set<X509CRL> crls, Map<X500Principal, Set<BigInteger>> ser
 
     private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {
         boolean[] usage = ca.getKeyUsage();
-        if (!ca.getSubjectX500Principal().equals(crl.getIssuerX500Principal()) || (usage != null && !usage[CRL_SIGN])) {
+        if (usage != null && !usage[CRL_SIGN]) {
             return false;
         }
         try {

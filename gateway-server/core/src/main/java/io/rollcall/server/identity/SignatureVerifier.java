@@ -61,10 +61,12 @@ final class SignatureVerifier {
     }
 
     /**
+     * Returns the key that signed the token.
+     *
      * @throws RefusedException TOKEN_INVALID if none of the keys signed the token, or TOKEN_MALFORMED if the signature
      *     is badly encoded or there are too many candidate keys
      */
-    void check(SignedJWT token, TokenKeys keys) {
+    TokenKey check(SignedJWT token, TokenKeys keys) {
         Base64URL signature = token.getSignature();
         // Accept only the canonical encoding of the signature. The Nimbus JWT library ignores invalid base64url
         // characters and unused bits. Without this check, a client could encode one token in many ways, and each would
@@ -82,7 +84,7 @@ final class SignatureVerifier {
         }
         for (TokenKey key : candidates) {
             if (key.verifies(token)) {
-                return;
+                return key;
             }
         }
         if (candidates.isEmpty() || kid == null) {

@@ -64,10 +64,11 @@ public final class TokenCache {
         if (last != null && last.isValidFor(header, policy.generation(), now)) {
             return last;
         }
+        TokenKey knownSigner = last != null && last.header().equals(header) ? last.signer() : null;
         try {
-            return lookUp(connection, policy, header, now);
+            return lookUp(connection, policy, header, knownSigner, now);
         } catch (RefusedException e) {
-            boolean wasValid = last != null && last.header().equals(header);
+            boolean wasValid = knownSigner != null;
             if (wasValid && e.refusal() != Refusal.TOKEN_EXPIRED && e.refusal() != Refusal.KEYS_UNAVAILABLE) {
                 throw Refusal.CREDENTIAL_REVOKED
                         .because("the token has been revoked; get a new token and reconnect")
@@ -77,7 +78,8 @@ public final class TokenCache {
         }
     }
 
-    private VerifiedToken lookUp(Connection connection, TrustPolicy policy, String header, long now) {
+    private VerifiedToken lookUp(
+            Connection connection, TrustPolicy policy, String header, @Nullable TokenKey knownSigner, long now) {
         if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             throw TokenVerifier.malformed("expected 'Bearer <JWT>'");
         }
@@ -96,8 +98,9 @@ public final class TokenCache {
             return cached;
         }
         verifications.increment();
-        TokenVerifier.Result result = policy.tokens().verify(token, connection, Instant.ofEpochMilli(now));
-        VerifiedToken verified = new VerifiedToken(header, result.id(), policy.generation(), result.validUntilMillis());
+        TokenVerifier.Result result = policy.tokens().verify(token, connection, knownSigner, Instant.ofEpochMilli(now));
+        VerifiedToken verified =
+                new VerifiedToken(header, result.id(), result.signer(), policy.generation(), result.validUntilMillis());
         cache.put(key, verified);
         return verified;
     }

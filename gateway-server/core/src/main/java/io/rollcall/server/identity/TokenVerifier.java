@@ -45,6 +45,7 @@ final class TokenVerifier {
     private final boolean requireBinding;
     private final KeySource keys;
     private final SignatureVerifier signatures;
+    private final SignatureBudget budget = new SignatureBudget();
 
     TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
         this.issuer = namespace.issuer();
@@ -68,14 +69,23 @@ final class TokenVerifier {
      * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
      *     is earlier, in milliseconds since the epoch
      */
-    record Result(String id, long validUntilMillis) {}
+    record Result(String id, TokenKey signer, long validUntilMillis) {}
 
-    /** @throws RefusedException if the token is invalid or the signing keys are unavailable */
-    Result verify(String jwt, Connection connection, Instant now) {
+    /**
+     * @param knownSigner the key that an earlier verification found to have signed this same token, or null. While that
+     *     key remains in the key set, the signature is not verified again.
+     * @throws RefusedException if the token is invalid, the signing keys are unavailable, or the {@link
+     *     SignatureBudget} is exhausted
+     */
+    Result verify(String jwt, Connection connection, @Nullable TokenKey knownSigner, Instant now) {
         SignedJWT token = parse(jwt);
         signatures.checkHeader(token.getHeader());
         KeySource.Keys current = keys.keys();
-        signatures.check(token, current.keys());
+        TokenKey signer = knownSigner;
+        if (signer == null || !current.keys().withKid(signer.kid()).contains(signer)) {
+            budget.charge(connection, now.toEpochMilli());
+            signer = signatures.check(token, current.keys());
+        }
         TokenClaims claims = TokenClaims.of(token.getPayload());
         checkIssuerSubjectAndAudience(claims, connection);
         checkBinding(claims.object("cnf"), connection);
@@ -83,7 +93,7 @@ final class TokenVerifier {
         long validForMillis = Math.min(
                 current.validForMillis(),
                 Duration.between(now, checkTimes(claims, now)).toMillis());
-        return new Result(id, now.toEpochMilli() + validForMillis);
+        return new Result(id, signer, now.toEpochMilli() + validForMillis);
     }
 
     private static SignedJWT parse(String jwt) {

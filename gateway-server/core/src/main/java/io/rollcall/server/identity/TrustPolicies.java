@@ -2,7 +2,6 @@ package io.rollcall.server.identity;
 
 import io.rollcall.server.namespace.NamespaceName;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,12 +108,6 @@ public final class TrustPolicies {
         return new TreeSet<>(active.keySet());
     }
 
-    /** Describes each of the namespace's CAs that has expired by {@code now}. The descriptions are sorted. */
-    List<String> expiredAuthorities(NamespaceName namespace, Instant now) {
-        TrustPolicy policy = active.get(namespace);
-        return policy == null ? List.of() : policy.bundle().describeExpired(now);
-    }
-
     /**
      * Returns the namespace's trust anchors in no particular order, or an empty list if the namespace is not served.
      */
@@ -122,7 +115,7 @@ public final class TrustPolicies {
         TrustPolicy policy = active.get(namespace);
         return policy == null
                 ? List.of()
-                : policy.bundle().authorities().stream()
+                : policy.material().bundle().authorities().stream()
                         .map(CertificateInfo::of)
                         .toList();
     }
@@ -140,14 +133,5 @@ public final class TrustPolicies {
     private Optional<TokenKeys> keys(NamespaceName namespace) {
         return Optional.ofNullable(active.get(namespace))
                 .map(policy -> policy.tokens().keys().keysOrNull());
-    }
-
-    /**
-     * Returns the earliest {@code nextUpdate} time of the namespace's active CRLs, or empty if no CRL specifies that
-     * time.
-     */
-    Optional<Instant> crlNextUpdate(NamespaceName namespace) {
-        return Optional.ofNullable(active.get(namespace))
-                .flatMap(policy -> policy.revocations().nextUpdate());
     }
 }

@@ -75,12 +75,15 @@ public final class TrustPolicyLoader {
         Instant now = clock.instant();
         // Load the trust bundle before the signing keys. A development CA in the bundle must abort startup. If the keys
         // were loaded first and were invalid, the bundle would not be checked for such a CA.
-        TrustBundle bundle = TrustPolicy.bundle(config, namespace, previous, now);
+        TrustMaterial material = TrustMaterial.ofNamespace(config, namespace, now);
+        if (previous != null) {
+            material.requireCanReplace(previous.material(), now);
+        }
         KeySource keys = keys(config, namespace);
         if (keys == null) {
             return false;
         }
-        TrustPolicy loaded = TrustPolicy.load(config, namespace, bundle, keys, previous, now);
+        TrustPolicy loaded = TrustPolicy.of(config, namespace, material, keys);
         activate(namespace.name(), keys);
         policies.put(loaded);
         reportKeys(namespace.name(), keys);
@@ -164,7 +167,7 @@ public final class TrustPolicyLoader {
 
     private RemoteJwks source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
         RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
-                new JwksDownloader(FETCH_TIMEOUT, scheduler, trust), scheduler, fetchers, System::nanoTime);
+                new JwksDownloader(FETCH_TIMEOUT, scheduler, fetchers, trust), scheduler, fetchers, System::nanoTime);
         return new RemoteJwks(
                 endpoint(namespace, trust),
                 refreshPolicy(config),

@@ -2,7 +2,6 @@ package io.rollcall.server.identity;
 
 import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarm.Subject;
-import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
@@ -139,8 +138,7 @@ public final class TrustPolicyReload implements Reloadable {
             files.clearAlarm();
         }
         loader.drop(name);
-        reports.alarms().clear(Subject.of(AlarmType.REVOCATION_LIST, name));
-        reports.alarms().clear(Subject.of(AlarmType.CA_EXPIRED, name));
+        new TrustAlarms(reports.alarms(), Optional.of(name)).clear();
         log.info("{} is no longer served", name);
     }
 
@@ -154,38 +152,12 @@ public final class TrustPolicyReload implements Reloadable {
     public void checkExpiry() {
         Instant now = clock.instant();
         for (NamespaceName name : namespaces.keySet()) {
-            checkRevocationList(name, now);
-            checkAuthorities(name, now);
+            TrustPolicy policy = policies.find(name);
+            if (policy != null) {
+                new TrustAlarms(reports.alarms(), Optional.of(name)).update(policy.material(), now);
+            }
         }
         checkAnyIsServed();
-    }
-
-    private void checkRevocationList(NamespaceName name, Instant now) {
-        Alarms alarms = reports.alarms();
-        Subject subject = Subject.of(AlarmType.REVOCATION_LIST, name);
-        Optional<Instant> due = policies.crlNextUpdate(name).filter(now::isAfter);
-        due.ifPresentOrElse(
-                since -> alarms.raise(
-                        subject,
-                        "the CRL has been out of date since " + since,
-                        "the CRL stays active, but more recent revocations are not enforced",
-                        "replace the file with the CA's current CRL"),
-                () -> alarms.clear(subject));
-    }
-
-    private void checkAuthorities(NamespaceName name, Instant now) {
-        Subject subject = Subject.of(AlarmType.CA_EXPIRED, name);
-        List<String> expired = policies.expiredAuthorities(name, now);
-        if (expired.isEmpty()) {
-            reports.alarms().clear(subject);
-        } else {
-            reports.alarms()
-                    .raise(
-                            subject,
-                            "CAs in the trust bundle have expired: " + String.join(", ", expired),
-                            "certificates that chain only to these CAs are refused; other CAs are not affected",
-                            "renew the expired CA certificates, or remove them from the bundle");
-        }
     }
 
     private void checkAnyIsServed() {

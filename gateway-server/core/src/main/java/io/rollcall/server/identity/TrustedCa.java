@@ -17,14 +17,17 @@ import java.util.Optional;
  * checks to the application, and the JDK does not support name constraints on an anchor. Immutable.
  *
  * @param nameConstraints the CA's DER-encoded name constraints, if it has any (RFC 5280 §4.2.1.10)
+ * @param keyId the CA's subject key identifier in hex, if it has one
  */
-record TrustedCa(X509Certificate certificate, TrustAnchor anchor, Optional<byte[]> nameConstraints) {
+record TrustedCa(
+        X509Certificate certificate, TrustAnchor anchor, Optional<byte[]> nameConstraints, Optional<String> keyId) {
 
     /** @throws IllegalArgumentException if the certificate's name constraints cannot be parsed */
     static TrustedCa of(X509Certificate certificate) {
         Optional<byte[]> names = Extensions.value(certificate, Extensions.NAME_CONSTRAINTS);
         names.ifPresent(TrustedCa::selector);
-        return new TrustedCa(certificate, new TrustAnchor(certificate, null), names);
+        return new TrustedCa(
+                certificate, new TrustAnchor(certificate, null), names, Extensions.subjectKeyId(certificate));
     }
 
     /**

@@ -5,11 +5,12 @@ package io.rollcall.server.identity;
  * carried it.
  *
  * @param id the token's {@code jti} claim, or a hash of the token if it has no such claim
+ * @param signer the key that signed the token
  * @param generation the generation (version number) of the trust policy under which the token was verified
  * @param validUntilMillis {@code exp} plus the allowed clock skew, or the expiry of the cached keys if that is earlier,
  *     in milliseconds since the epoch
  */
-record VerifiedToken(String header, String id, long generation, long validUntilMillis) {
+record VerifiedToken(String header, String id, TokenKey signer, long generation, long validUntilMillis) {
     boolean isValidFor(String header, long generation, long nowMillis) {
         return nowMillis < validUntilMillis && this.generation == generation && this.header.equals(header);
     }

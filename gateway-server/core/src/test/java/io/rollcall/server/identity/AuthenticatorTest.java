@@ -148,11 +148,11 @@ class AuthenticatorTest {
         OpenStream otherStream = authenticator.registerStream(
                 other, RequiredCredentials.CERTIFICATE_AND_TOKEN, reason -> refusals.add("other " + reason.refusal()));
         closed.close();
-        connections.sweep();
+        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
         assertThat(refusals).isEmpty();
 
         policies.remove(new NamespaceName("alpha"));
-        connections.sweep();
+        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
         assertThat(refusals).containsOnly("open CREDENTIAL_REVOKED");
         assertThat(disconnects).containsOnly("disconnected");
         assertThat(open.isAborted()).isTrue();
@@ -189,13 +189,7 @@ class AuthenticatorTest {
     private void allowDiscoveryWithoutToken(boolean isAllowed) {
         TrustPolicy current = policies.find(new NamespaceName("alpha"));
         policies.put(new TrustPolicy(
-                current.namespace(),
-                current.trustDomain(),
-                current.bundle(),
-                current.revocations(),
-                current.tokens(),
-                isAllowed,
-                0));
+                current.namespace(), current.trustDomain(), current.material(), current.tokens(), isAllowed, 0));
     }
 
     @Test
@@ -220,10 +214,10 @@ class AuthenticatorTest {
         Authentication node = authenticator.identify(open(alpha.node(1)));
         OpenStream open = authenticator.registerStream(
                 node, RequiredCredentials.DISCOVERY, reason -> refusals.add(reason.refusal()));
-        connections.sweep();
+        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
         assertThat(refusals).isEmpty();
         allowDiscoveryWithoutToken(false);
-        connections.sweep();
+        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
         assertThat(refusals).containsExactly(Refusal.TOKEN_MISSING);
         assertThat(open.isAborted()).isTrue();
         assertThat(disconnects).as("the certificate is still valid").isEmpty();

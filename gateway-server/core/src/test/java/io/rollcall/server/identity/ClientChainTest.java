@@ -17,18 +17,24 @@ import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.testing.RsaKeys;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
+import java.security.spec.DSAPublicKeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,12 +96,16 @@ class ClientChainTest {
         return trusting(Optional.empty(), authorities);
     }
 
-    private ClientTrustManager trusting(Optional<Path> crl, CertificateIssuer... authorities) throws Exception {
+    private Path writeBundle(CertificateIssuer... authorities) throws Exception {
         StringBuilder pem = new StringBuilder();
         for (CertificateIssuer authority : authorities) {
             pem.append(authority.credential().certificatePem());
         }
-        Path bundle = Files.writeString(directory.resolve("bundle-" + ++bundleCount + ".pem"), pem);
+        return Files.writeString(directory.resolve("bundle-" + ++bundleCount + ".pem"), pem);
+    }
+
+    private ClientTrustManager trusting(Optional<Path> crl, CertificateIssuer... authorities) throws Exception {
+        Path bundle = writeBundle(authorities);
         NamespaceConfig first = config.namespaces().get(0);
         NamespaceConfig changed = new NamespaceConfig(
                 first.name(), bundle, crl, first.jwks(), first.issuer(), first.requireTokenBinding(), false);
@@ -178,23 +188,21 @@ class ClientChainTest {
     }
 
     /**
-     * The client sends eight CA certificates that all have the same name. Judging by names only, each of them could
+     * The client sends eight CA certificates that all have the same name and no key identifiers. Each of them could
      * have issued any of the others. An unbounded search would try 1680 certification paths, none of which is valid.
      */
     @Test
     void thePathSearch_isBounded() throws Exception {
+        CertificateSpec anonymous = ca("maze").withoutKeyIdentifiers();
         List<X509Certificate> maze = new ArrayList<>();
-        CertificateIssuer issuer = CertificateIssuer.selfSigned(ca("maze"), CLOCK);
-        maze.add(issuer.certificate(alpha.nodeSpec(1)).certificate());
+        CertificateIssuer issuer = CertificateIssuer.selfSigned(anonymous, CLOCK);
+        maze.add(issuer.certificate(alpha.nodeSpec(1).withoutKeyIdentifiers()).certificate());
         for (int i = 0; i < 8; i++) {
-            maze.add(CertificateIssuer.selfSigned(ca("maze"), CLOCK).authority());
+            maze.add(CertificateIssuer.selfSigned(anonymous, CLOCK).authority());
         }
-        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(ca("maze"), CLOCK);
-        TrustBundle bundle = load(root);
-        assertThat(bundle.candidates(maze.toArray(X509Certificate[]::new))).isEmpty();
-        TrustBundle sameNameBundle = load(sameNameCa);
-        assertThat(sameNameBundle.candidates(maze.toArray(X509Certificate[]::new)))
-                .hasSize(9);
+        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(anonymous, CLOCK);
+        assertThat(signatures(load(root), maze)).isZero();
+        assertThat(signatures(load(sameNameCa), maze)).isEqualTo(8);
         assertRefused(
                 Reason.CERTIFICATE_UNTRUSTED,
                 "not issued by a CA",
@@ -202,11 +210,135 @@ class ClientChainTest {
                 maze.toArray(X509Certificate[]::new));
     }
 
-    private TrustBundle load(CertificateIssuer authority) throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("bundle-" + ++bundleCount + ".pem"),
-                authority.credential().certificatePem());
-        return TrustBundle.load("trust bundle of alpha", file, true, java.util.Set.of(), NOW);
+    /** Returns the number of signatures on all candidate paths, which is the work that a handshake can cause. */
+    private static int signatures(TrustBundle bundle, List<X509Certificate> sent) {
+        return new CandidatePaths(sent, bundle)
+                .candidates().stream()
+                        .mapToInt(candidate -> candidate.path().size())
+                        .sum();
+    }
+
+    private TrustBundle load(CertificateIssuer... authorities) throws Exception {
+        return TrustBundle.load("trust bundle of alpha", writeBundle(authorities), true);
+    }
+
+    private static CertificateIssuer[] generate(int count, CertificateSpec spec) {
+        return Stream.generate(() -> CertificateIssuer.selfSigned(spec, CLOCK))
+                .limit(count)
+                .toArray(CertificateIssuer[]::new);
+    }
+
+    @Test
+    void i4_theNumberOfCas_isLimited_andDoesNotDetermineTheCostOfAHandshake() throws Exception {
+        CertificateIssuer[] all = generate(101, ca("same"));
+        assertThatThrownBy(() -> load(all)).hasMessageContaining("contains 101 CAs (expected: at most 100); remove");
+
+        CertificateIssuer[] largest = Arrays.copyOf(all, 100);
+        TrustBundle bundle = load(largest);
+        CertificateSpec node = alpha.nodeSpec(1);
+        X509Certificate identified = all[99].certificate(node).certificate();
+        X509Certificate unidentified =
+                all[100].certificate(node.withoutKeyIdentifiers()).certificate();
+        assertThat(signatures(bundle, List.of(identified))).isEqualTo(1);
+        assertThat(signatures(bundle, List.of(all[100].certificate(node).certificate())))
+                .isZero();
+        assertThat(signatures(bundle, List.of(unidentified))).isEqualTo(8);
+        ClientTrustManager trust = trusting(largest);
+        assertAccepted(trust, identified);
+        assertRefused(
+                Reason.CERTIFICATE_UNTRUSTED,
+                "issue certificates with an authority key identifier",
+                trust,
+                unidentified);
+    }
+
+    @Test
+    void i4_casThatKeyIdentifiersCannotDistinguish_areLimited() throws Exception {
+        KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        for (CertificateSpec spec :
+                List.of(ca("same").withoutKeyIdentifiers(), ca("same").keys(keys))) {
+            CertificateIssuer[] all = generate(5, spec);
+            assertThatThrownBy(() -> load(all))
+                    .hasMessageContaining(
+                            "'CN=same' is the name of 5 CAs whose subject key identifiers are equal or missing (expected: at most 4)");
+            assertAccepted(
+                    trusting(Arrays.copyOf(all, 4)),
+                    all[3].certificate(alpha.nodeSpec(1)).certificate());
+        }
+    }
+
+    /** Returns a key pair that has only a public key. The modulus is an arbitrary odd number of the given size. */
+    private static KeyPair rsaPublicKey(int bits, int exponentBits) throws Exception {
+        RSAPublicKeySpec spec =
+                new RSAPublicKeySpec(BigInteger.ONE.setBit(bits - 1), BigInteger.ONE.setBit(exponentBits - 1));
+        return new KeyPair(KeyFactory.getInstance("RSA").generatePublic(spec), null);
+    }
+
+    static Stream<Arguments> oversizedCertificates() throws Exception {
+        KeyPair longModulus = rsaPublicKey(8193, 17);
+        KeyPair longExponent = rsaPublicKey(2048, 33);
+        BigInteger two = BigInteger.TWO;
+        KeyPair longDsa = new KeyPair(
+                KeyFactory.getInstance("DSA").generatePublic(new DSAPublicKeySpec(two, two.setBit(3072), two, two)),
+                null);
+        String[] hosts = Collections.nCopies(100, "rollcall.dev").toArray(String[]::new);
+        return Stream.of(
+                oversized("8193 bits in its RSA key", spec -> spec.keys(longModulus)),
+                oversized("33 bits in its RSA exponent", spec -> spec.keys(longExponent)),
+                oversized("3073 bits in its DSA key", spec -> spec.keys(longDsa)),
+                oversized("bytes of name constraints", spec -> spec.permittedUris(hosts)),
+                oversized(
+                        "bytes of certificate policies",
+                        spec -> spec.extension(Extensions.CERTIFICATE_POLICIES, new byte[1025])),
+                oversized(
+                        "bytes of policy mappings", spec -> spec.extension(Extensions.POLICY_MAPPINGS, new byte[257])));
+    }
+
+    private static Arguments oversized(String message, UnaryOperator<CertificateSpec> change) {
+        return Arguments.of(message + " (expected: at most ", change);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("oversizedCertificates")
+    void i4_aCertificateOverALimit_isNeverUsedForValidation(String message, UnaryOperator<CertificateSpec> change)
+            throws Exception {
+        ClientTrustManager trust = trusting(root);
+        assertRefused(
+                Reason.CERTIFICATE_PROFILE,
+                message,
+                trust,
+                root.certificate(change.apply(alpha.nodeSpec(1))).certificate());
+
+        Credential oversizedCa = root.certificate(change.apply(ca("middle").withoutKeyIdentifiers()));
+        assertThatThrownBy(() -> load(CertificateIssuer.of(oversizedCa, CLOCK))).hasMessageContaining(message);
+        assertThat(signatures(load(root), List.of(leaf, oversizedCa.certificate())))
+                .isZero();
+        assertRefused(Reason.CERTIFICATE_UNTRUSTED, message, trust, leaf, oversizedCa.certificate());
+        assertAccepted(trust, leaf, oversizedCa.certificate(), intermediate.authority());
+    }
+
+    @Test
+    void i4_theNumberOfNames_isLimitedOnlyUnderNameConstraints() throws Exception {
+        CertificateSpec node = alpha.nodeSpec(1);
+        for (int i = 0; i < 100; i++) {
+            node = node.host("a.example");
+        }
+        CertificateIssuer named = CertificateIssuer.selfSigned(ca("named").permittedUris("rollcall.dev"), CLOCK);
+        CertificateIssuer between = intermediateCa(root, ca("between").permittedUris("rollcall.dev"));
+        ClientTrustManager trust = trusting(root, named);
+        String message = "has 101 subject alternative names (expected: at most 100)";
+        assertAccepted(trust, root.certificate(node).certificate());
+        assertRefused(
+                Reason.CERTIFICATE_CONSTRAINT,
+                message,
+                trust,
+                named.certificate(node).certificate());
+        assertRefused(
+                Reason.CERTIFICATE_CONSTRAINT,
+                message,
+                trust,
+                between.certificate(node).certificate(),
+                between.authority());
     }
 
     @Test

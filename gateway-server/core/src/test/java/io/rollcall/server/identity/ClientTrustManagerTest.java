@@ -320,12 +320,16 @@ class ClientTrustManagerTest {
     }
 
     @Test
-    void anExpiredCa_isAnErrorAtStart() throws Exception {
-        Path bundle = bundleOf(CA.subject("CN=x").validity(NOW.minus(Duration.ofDays(2)), NOW.minusSeconds(1)));
+    void i3_anExpiredCa_isLoadedAtStart_butItsCertificatesAreRefused() throws Exception {
+        CertificateIssuer expired = CertificateIssuer.selfSigned(
+                CA.subject("CN=x").validity(NOW.minus(Duration.ofDays(2)), NOW.minusSeconds(1)), new TestClock(NOW));
+        ClientTrustManager restarted = load(false, bundle(expired.credential()));
+        X509Certificate[] chain = {
+            expired.certificate(alpha.nodeSpec(1).validity(NOW.minusSeconds(9), NOW.plusSeconds(9)))
+                    .certificate()
+        };
 
-        assertThatThrownBy(() -> load(false, bundle))
-                .hasMessageContaining(bundle.toString())
-                .hasMessageContaining("expired on 2029-12-31T23:59:59Z; renew the CA certificate");
+        assertThatThrownBy(() -> restarted.validate(chain)).hasMessage("the CA 'CN=x' expired on 2029-12-31T23:59:59Z");
     }
 
     @Test

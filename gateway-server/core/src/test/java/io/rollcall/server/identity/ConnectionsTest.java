@@ -21,10 +21,14 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +94,10 @@ class ConnectionsTest {
                         .isEqualTo(expected));
     }
 
+    private void sweep() {
+        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
+    }
+
     private void assertValid(Connection connection) {
         assertThatCode(() -> connections.requireValid(connection, connections.now()))
                 .doesNotThrowAnyException();
@@ -123,9 +131,9 @@ class ConnectionsTest {
         open(1);
         open(2);
         Connection third = open(3);
-        connections.sweep();
+        sweep();
         assertThat(disconnected).isEmpty();
-        connections.sweep();
+        sweep();
         assertThat(disconnected).containsExactly(third);
         assertThat(listener.events()).as("the listener is notified once").hasSize(1);
     }
@@ -176,7 +184,7 @@ class ConnectionsTest {
                 .certificate();
         Connection connection = open(certificate);
         clock.advance(Duration.ofSeconds(60));
-        connections.sweep();
+        sweep();
         assertValid(connection);
 
         clock.advance(Duration.ofMillis(1));
@@ -205,20 +213,65 @@ class ConnectionsTest {
     }
 
     @Test
+    void i4_aPolicyChange_doesNotValidateTheSignaturesOfOpenConnectionsAgain() throws Exception {
+        Connection connection = open(1);
+        ValidPath path = connection.validation().path();
+        policies.advanceGeneration(ALPHA);
+        assertValid(connection);
+        assertThat(connection.validation().path()).isSameAs(path);
+    }
+
+    @Test
     void sweepRequests_areCoalescedUntilTheSweepStarts() throws Exception {
-        List<Runnable> scheduled = new ArrayList<>();
+        Queue<Runnable> scheduled = new ArrayDeque<>();
+        ConnectionSweeper sweeper = new ConnectionSweeper(connections, scheduled::add, () -> 0);
         Connection connection = open(1);
         policies.remove(ALPHA);
-        connections.sweepSoon(scheduled::add);
-        connections.sweepSoon(scheduled::add);
+        sweeper.sweepSoon();
+        sweeper.sweepSoon();
         assertThat(scheduled).hasSize(1);
         assertThat(disconnected)
                 .as("the sweep does not run on the requesting thread")
                 .isEmpty();
-        scheduled.get(0).run();
+        runTasks(scheduled, 2);
         assertThat(disconnected).contains(connection);
-        connections.sweepSoon(scheduled::add);
-        assertThat(scheduled).hasSize(2);
+        sweeper.sweepSoon();
+        assertThat(scheduled).hasSize(1);
+    }
+
+    private static void runTasks(Queue<Runnable> scheduled, int max) {
+        for (int i = 0; i < max && !scheduled.isEmpty(); i++) {
+            scheduled.remove().run();
+        }
+    }
+
+    /** Closing one of alpha's connections takes a second, according to the sweeper's clock. */
+    @Test
+    void i4_aSlowNamespace_doesNotDelayTheRevocationsOfAnother() throws Exception {
+        X509Certificate[] chain = {alpha.node(1).credential().certificate()};
+        Set<Integer> closed = new HashSet<>();
+        for (int i = 0; i < 50; i++) {
+            int id = i;
+            connections.opened(new Connection(trust.validate(chain), chain[0], () -> chain, "", () -> closed.add(id)));
+        }
+        Connection betaConnection = open(beta.node(1).credential().certificate());
+        sweep(); // The first sweep skips the connections that exceed the quota.
+        Queue<Runnable> scheduled = new ArrayDeque<>();
+        ConnectionSweeper sweeper =
+                new ConnectionSweeper(connections, scheduled::add, () -> closed.size() * 1_000_000_000L);
+        policies.remove(ALPHA);
+        sweeper.sweep();
+        runTasks(scheduled, 3);
+
+        policies.remove(BETA);
+        sweeper.sweep();
+        runTasks(scheduled, 2);
+        assertThat(disconnected).containsOnly(betaConnection);
+        assertThat(closed)
+                .as("each of alpha's three turns closed one connection")
+                .hasSize(3);
+        runTasks(scheduled, 1000);
+        assertThat(closed).hasSize(50);
     }
 
     @Test
@@ -232,8 +285,8 @@ class ConnectionsTest {
         Connection betaConnection = open(beta.node(1).credential().certificate());
         policies.remove(ALPHA);
         policies.remove(BETA);
-        connections.sweep();
-        connections.sweep();
+        sweep();
+        sweep();
         assertThat(disconnected).contains(betaConnection);
     }
 }

@@ -49,7 +49,8 @@ class IdentityFuzzTest {
         DevNamespace alpha = certs.namespace("alpha");
         var leaf = alpha.node(1).credential().certificate();
         connection = new Connection(
-                new ClientTrustManager.Validation(SpiffeId.parse(alpha.name().node(1)), 1, Long.MAX_VALUE),
+                new ClientTrustManager.Validation(
+                        SpiffeId.parse(alpha.name().node(1)), 1, new ValidPath(leaf, List.of(0), Long.MAX_VALUE)),
                 leaf,
                 () -> new X509Certificate[] {leaf},
                 "",
@@ -58,6 +59,7 @@ class IdentityFuzzTest {
         assertThat(verifier.verify(
                                 alpha.node(1).token(),
                                 connection,
+                                null,
                                 Clock.systemUTC().instant())
                         .validUntilMillis())
                 .isGreaterThan(System.currentTimeMillis());
@@ -82,7 +84,8 @@ class IdentityFuzzTest {
     @FuzzTest(maxDuration = "1m")
     void tokens(FuzzedDataProvider data) {
         String text = data.consumeRemainingAsString();
-        assertThatThrownBy(() -> verifier.verify(text, connection, Instant.now()))
+        connection.setLastFreeVerificationMillis(0); // Exempts each input from the signature budget.
+        assertThatThrownBy(() -> verifier.verify(text, connection, null, Instant.now()))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageStartingWith("token: ");
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.tls.ServerTrust;
@@ -56,7 +57,7 @@ class JwksDownloaderTest {
     }
 
     private JwksDownloader withTimeout(Duration deadline) {
-        return new JwksDownloader(deadline, watchdog, ServerTrust.JVM_DEFAULT);
+        return new JwksDownloader(deadline, watchdog, handlers, ServerTrust.JVM_DEFAULT);
     }
 
     private URL endpoint(String path, HttpHandler handler) throws IOException {
@@ -153,6 +154,21 @@ class JwksDownloaderTest {
     @Test
     void aStreamThatIgnoresDisconnects_stillTimesOut() throws Exception {
         assertTimesOut(new FakeConnection());
+    }
+
+    /** The thread that detects deadlines runs the timers of all tenants, so it must not wait for a slow server. */
+    @Test
+    void i4_aBlockedDisconnect_doesNotBlockTheSharedTimer() throws Exception {
+        Thread reader = Thread.currentThread();
+        assertTimesOut(new FakeConnection() {
+            @Override
+            public void disconnect() {
+                if (!Thread.currentThread().equals(reader)) {
+                    Uninterruptibles.awaitUninterruptibly(testFinished);
+                }
+            }
+        });
+        assertThat(watchdog.submit(() -> {})).succeedsWithin(Duration.ofSeconds(30));
     }
 
     private void assertTimesOut(FakeConnection connection) throws Exception {

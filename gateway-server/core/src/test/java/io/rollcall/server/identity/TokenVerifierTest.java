@@ -199,4 +199,29 @@ class TokenVerifierTest {
         assertThat(second.generation()).isGreaterThan(first.generation());
         assertThat(tokens.verifications()).isEqualTo(2);
     }
+
+    @Test
+    void i4_aFloodOfForgedTokens_isRefusedWithoutVerification_andOtherConnectionsStillAuthenticate() throws Exception {
+        String forged = "Bearer " + beta.node(3).token();
+        for (int i = 0; i <= SignatureBudget.BURST; i++) {
+            assertThatThrownBy(() -> verify(forged, NOW)).hasMessageContaining("the signature cannot be verified");
+        }
+        assertRefused(Refusal.RATE_EXCEEDED, "too many new or invalid tokens", validSpec, NOW);
+
+        String header = "Bearer " + alpha.node(2).token();
+        assertThat(tokens.verify(connection(alpha.node(2)), policies.find(ALPHA), header, null, NOW.toEpochMilli())
+                        .header())
+                .isEqualTo(header);
+        assertThat(verify(validSpec, NOW.plusSeconds(1)).id()).isNotEmpty();
+    }
+
+    /** Loading the policy again creates new key objects, which a second verification would return. */
+    @Test
+    void i4_aPolicyChangeThatKeepsTheKey_doesNotVerifyTheSignatureAgain() {
+        VerifiedToken first = verify(validSpec, NOW);
+        TrustPolicy reloaded = TestTrustPolicies.of(config, clock).find(ALPHA).withGeneration(99);
+        VerifiedToken second = tokens.verify(connection, reloaded, first.header(), first, NOW.toEpochMilli());
+        assertThat(second.generation()).isEqualTo(99);
+        assertThat(second.signer()).isSameAs(first.signer());
+    }
 }

@@ -22,6 +22,7 @@ import io.rollcall.server.testing.BadFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests which namespaces are served, both at startup and after a change to a namespace's trust bundle, CRL or JWKS
@@ -129,7 +131,7 @@ class TrustPolicyReloadTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rollcall.server.testing.BadFile#refusedAtStartup")
     void anInvalidFileAtStartup_leavesItsNamespaceUnserved_untilItIsFixed(BadFile bad) throws IOException {
         bad.applyTo(bundle, crl, jwks);
         start();
@@ -173,6 +175,25 @@ class TrustPolicyReloadTest {
         restoreFiles();
         reloader.check();
         assertThat(alarms.all()).isEmpty();
+    }
+
+    @Test
+    void i3_aRetiredCasCrl_raisesTheSameAlarm_afterAReloadAndAfterARestart() throws IOException {
+        start();
+        Files.copy(dir.resolve("beta/ca.pem"), bundle, StandardCopyOption.REPLACE_EXISTING);
+        reloader.check();
+        List<Alarm> afterReload = alarms.all();
+        assertThat(afterReload).singleElement().satisfies(alarm -> {
+            assertThat(alarm.subject()).isEqualTo(Subject.of(AlarmType.REVOCATION_LIST, ALPHA));
+            assertThat(alarm.problem()).contains("CA alpha", "is not signed by a CA in the trust bundle");
+        });
+
+        reloader.close();
+        policies.remove(ALPHA);
+        alarms.clear(afterReload.get(0).subject());
+        start();
+        assertThat(policies.served()).contains(ALPHA);
+        assertThat(alarms.all()).isEqualTo(afterReload);
     }
 
     @Test

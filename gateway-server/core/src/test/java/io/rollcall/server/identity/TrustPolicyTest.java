@@ -12,6 +12,7 @@ import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
+import io.rollcall.server.testing.BadFile;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -22,8 +23,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -37,7 +41,6 @@ import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +60,10 @@ class TrustPolicyTest {
     private CertificateIssuer second;
     private X509Certificate issuedByFirst;
     private X509Certificate issuedBySecond;
-    private @Nullable TrustPolicy active;
+    private final TrustPolicies policies = new TrustPolicies();
+    private final TrustPolicyLoader loader =
+            TestTrustPolicies.loader(policies, clock, Executors.newSingleThreadScheduledExecutor());
+    private TrustMaterial active;
 
     @BeforeEach
     void setUp() throws IOException {
@@ -98,31 +104,32 @@ class TrustPolicyTest {
         Files.writeString(crl, pem);
     }
 
-    /**
-     * Simulates a configuration reload: loads the trust files, and replaces the active policy only if the files are
-     * valid.
-     */
+    /** Reloads the trust files. Then simulates a restart, which must accept whatever the reload accepted (I3). */
     private void load() {
-        KeySource.Keys keys = KeySource.Keys.ofFile(
-                new KeySetReader("RS256").load(namespace.jwks().address()));
-        TrustBundle bundle = TrustPolicy.bundle(config, namespace, active, clock.instant());
-        active = TrustPolicy.load(config, namespace, bundle, () -> keys, active, clock.instant());
+        assertThat(loader.apply(config, namespace)).isTrue();
+        active = TestTrustPolicies.of(new IdentityConfig(config.settings(), List.of(namespace)), clock)
+                .find(namespace.name())
+                .material();
+        TrustMaterial reloaded = policies.find(namespace.name()).material();
+        assertThat(reloaded.bundle().authorities()).isEqualTo(active.bundle().authorities());
+        assertThat(reloaded.revocations()).isEqualTo(active.revocations());
     }
 
     private void assertTrusted(X509Certificate certificate) {
-        assertThatCode(() -> active.validateChain(new X509Certificate[] {certificate}, clock.instant()))
+        assertThatCode(() -> active.validate(new X509Certificate[] {certificate}, clock.instant()))
                 .doesNotThrowAnyException();
     }
 
     private void assertRefused(X509Certificate certificate, String reason) {
-        assertThatThrownBy(() -> active.validateChain(new X509Certificate[] {certificate}, clock.instant()))
+        assertThatThrownBy(() -> active.validate(new X509Certificate[] {certificate}, clock.instant()))
                 .hasMessageContaining(reason);
     }
 
     private void assertLoadFails(String message) {
-        assertThatThrownBy(this::load)
+        assertThatThrownBy(() -> loader.apply(config, namespace))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
+        active = policies.find(namespace.name()).material();
     }
 
     @Test
@@ -162,7 +169,7 @@ class TrustPolicyTest {
 
     @Test
     void aChain_isValidUntilTheEarliestExpiry_includingTheTrustAnchors() throws Exception {
-        assertThat(active.validateChain(new X509Certificate[] {issuedBySecond}, NOW))
+        assertThat(active.validate(new X509Certificate[] {issuedBySecond}, NOW).validUntilMillis())
                 .isEqualTo(NOW.plus(Duration.ofDays(5)).toEpochMilli());
     }
 
@@ -300,11 +307,14 @@ class TrustPolicyTest {
 
     @Test
     void i3_aNewBundleWithOnlyExpiredCas_isRejected() throws Exception {
+        writeBundle(first);
+        load();
         clock.advance(Duration.ofDays(6));
-        active = null;
         writeBundle(second);
         assertLoadFails("'CN=second' expired on 2030-01-06T00:00:00Z; renew the CA certificate");
-        writeBundle(second, second);
+        Files.writeString(
+                namespace.trustBundle(),
+                BadFile.expiredCaPem() + second.credential().certificatePem());
         assertLoadFails(
                 "expired on 2030-01-06T00:00:00Z, and all other CAs in the file have expired too; add a valid CA certificate");
     }
@@ -312,7 +322,6 @@ class TrustPolicyTest {
     @Test
     void anExpiredCaAmongValidCas_isLoadedButNotTrusted() throws Exception {
         clock.advance(Duration.ofDays(6));
-        active = null;
         load();
         assertTrusted(issuedByFirst);
         assertRefused(issuedBySecond, "");
@@ -338,7 +347,7 @@ class TrustPolicyTest {
         clock.advance(Duration.ofDays(6));
         Files.writeString(Path.of(namespace.jwks().address()), "{\"keys\":[]}");
         load();
-        assertThat(active.tokens().keys().keysOrNull().count()).isZero();
+        assertThat(policies.usableKeyCount(namespace.name())).isZero();
     }
 
     @Test
@@ -347,5 +356,66 @@ class TrustPolicyTest {
         load();
         assertRefused(issuedBySecond, "not issued by a CA");
         assertTrusted(issuedByFirst);
+    }
+
+    @Test
+    void i3_removingTheLastValidCa_takesEffect_andSurvivesARestart() throws Exception {
+        clock.advance(Duration.ofDays(6));
+        writeBundle(second);
+        load();
+        assertRefused(issuedByFirst, "not issued by a CA");
+    }
+
+    @Test
+    void i3_aCaReplacedByOneOfTheSameName_isRetired_despiteItsCrl() throws Exception {
+        CertificateIssuer recreated = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        X509Certificate node = recreated
+                .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
+                .certificate();
+        writeBundle(recreated);
+        writeCrls(first.revocationList(node)); // The retired CA used the same serial number.
+        load();
+        assertRefused(issuedByFirst, "not issued by a CA");
+        assertTrusted(node);
+    }
+
+    @Test
+    void i2_theCrlOfARemovedIntermediateCa_staysInEffect() throws Exception {
+        CertificateIssuer root =
+                CertificateIssuer.selfSigned(CertificateSpec.authority("root").asAuthority(1), clock);
+        CertificateIssuer intermediate =
+                CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+        X509Certificate node = intermediate
+                .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
+                .certificate();
+        writeBundle(root, intermediate);
+        writeCrls(intermediate.revocationList(node));
+        load();
+        writeBundle(root);
+        load();
+        assertThatThrownBy(() -> active.validate(new X509Certificate[] {node, intermediate.authority()}, NOW))
+                .hasMessageContaining("revoked");
+    }
+
+    @Test
+    void i4_theNumberOfCrls_andOfTheirPossibleSigners_isLimited() throws Exception {
+        writeCrls(first.revocationList().repeat(101));
+        assertLoadFails("contains 101 CRLs (expected: at most 100)");
+
+        writeCrls(buildCrl(withoutKeyIdentifier -> {}));
+        writeBundle(Stream.generate(() -> CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock))
+                .limit(5)
+                .toArray(CertificateIssuer[]::new));
+        assertLoadFails("matches 5 CAs by name (expected: at most 4); issue the CRL with an authority key identifier");
+    }
+
+    @Test
+    void i4_theSizeOfEachFile_isLimited() throws Exception {
+        Files.write(Path.of(namespace.jwks().address()), new byte[(1 << 20) + 1]);
+        assertLoadFails("jwks.json has 1048577 bytes (expected: at most 1048576)");
+        Files.write(crl, new byte[(4 << 20) + 1]);
+        assertLoadFails("crl.pem has 4194305 bytes (expected: at most 4194304)");
+        Files.write(namespace.trustBundle(), new byte[(1 << 20) + 1]);
+        assertLoadFails("ca.pem has 1048577 bytes (expected: at most 1048576)");
     }
 }

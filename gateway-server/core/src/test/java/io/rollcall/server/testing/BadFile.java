@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 
 /** The ways in which a namespace's trust bundle, CRL or JWKS file can be invalid. */
 public enum BadFile {
@@ -102,6 +104,14 @@ public enum BadFile {
     /** Returns text that must appear in the alarm that the gateway raises for the invalid file. */
     public String alarmText() {
         return alarmText;
+    }
+
+    /**
+     * Returns the faults that leave a namespace unserved at startup. The other faults are refused only by a reload,
+     * because the same files can also result from a valid change, such as the removal of a CA.
+     */
+    public static Set<BadFile> refusedAtStartup() {
+        return EnumSet.complementOf(EnumSet.of(EXPIRED_CA, FOREIGN_REVOCATION_LIST));
     }
 
     /** Returns a namespace name that is different for each constant of this enum. */

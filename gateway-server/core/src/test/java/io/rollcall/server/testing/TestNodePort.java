@@ -28,6 +28,7 @@ import io.rollcall.server.error.RefusalInterceptor;
 import io.rollcall.server.error.RefusalThrottle;
 import io.rollcall.server.identity.Authenticator;
 import io.rollcall.server.identity.ClientTrustManager;
+import io.rollcall.server.identity.ConnectionSweeper;
 import io.rollcall.server.identity.Connections;
 import io.rollcall.server.identity.TokenCache;
 import io.rollcall.server.identity.TrustPolicies;
@@ -97,7 +98,7 @@ public final class TestNodePort implements AutoCloseable {
         Connections identified =
                 new Connections(policies, new NamespaceQuotas(config.quotas()), trust, tokens, listener, clock);
         Authenticator authenticator = new Authenticator(trust, identified, tokens, listener);
-        sweep = identified::sweep;
+        sweep = new ConnectionSweeper(identified, Runnable::run, () -> 0)::sweep;
         trackedConnections = identified::size;
         MethodPermissions permissions = new MethodPermissions();
         ServerServiceDefinition service = ServerInterceptors.intercept(gateway, new SubjectInterceptor(permissions));

@@ -19,6 +19,7 @@ import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.error.RefusalInterceptor;
@@ -40,6 +41,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
@@ -79,6 +81,7 @@ class PeerEndpointTest {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private DevCerts certs;
+    private GatewayConfig config;
     private PeerTls tls;
     private PeerEndpoint endpoint;
 
@@ -87,7 +90,7 @@ class PeerEndpointTest {
         certs = DevCerts.in(directory);
         certs.issue(NodeRange.of("alpha", 1, 1));
         Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList());
-        GatewayConfig config = ConfigReader.read(
+        config = ConfigReader.read(
                 certs.configuration(),
                 Map.of(
                         "store",
@@ -250,6 +253,25 @@ class PeerEndpointTest {
         tls.reload();
         tls.sweep();
         assertThat(peer.isShutdown()).isTrue();
+    }
+
+    @Test
+    void i3_aRetiredPeerCasCrl_doesNotPreventARestart_butRaisesAnAlarm() throws IOException {
+        Files.copy(
+                directory.resolve("alpha/ca.pem"),
+                directory.resolve("gateway/ca.pem"),
+                StandardCopyOption.REPLACE_EXISTING);
+        tls.reload();
+
+        PeerTrust restarted = new PeerTrust(config, Clock.systemUTC());
+        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+        restarted.updateAlarms(alarms);
+        assertThat(alarms.all()).singleElement().satisfies(alarm -> assertThat(alarm.problem())
+                .endsWith("is not signed by a CA in peer-ca"));
+        X509Certificate[] retired = {
+            certs.serverIssuer().certificate(DevCerts.peer("dev")).certificate()
+        };
+        assertThatThrownBy(() -> restarted.identify(retired)).hasMessageContaining("not issued by a CA");
     }
 
     @Test

@@ -147,17 +147,17 @@ class BadFilesIT {
     @Test
     void anInvalidFileAtStartup_disablesOnlyItsNamespace_untilItIsFixed() throws Exception {
         List<String> names = new ArrayList<>(List.of(BETA, MIXED_BUNDLE));
-        for (BadFile bad : BadFile.values()) {
+        for (BadFile bad : BadFile.refusedAtStartup()) {
             names.add(bad.namespace());
         }
         copyFiles(names);
         try (InProcessGateway gateway = start()) {
-            for (BadFile bad : BadFile.values()) {
+            for (BadFile bad : BadFile.refusedAtStartup()) {
                 assertThat(register(gateway, bad.namespace())).isEqualTo("registered");
             }
             gateway.shutDown();
         }
-        for (BadFile bad : BadFile.values()) {
+        for (BadFile bad : BadFile.refusedAtStartup()) {
             corrupt(bad);
         }
         Path bundle = configDir.resolve(MIXED_BUNDLE).resolve("ca.pem");
@@ -170,7 +170,7 @@ class BadFilesIT {
             assertThat(console.signIn("admin", gateway.consolePassword())).isEqualTo(303);
             String page = console.page("/");
             String metrics = ConsoleHttp.scrape(gateway);
-            for (BadFile bad : BadFile.values()) {
+            for (BadFile bad : BadFile.refusedAtStartup()) {
                 assertRefused(gateway, bad, metrics, page);
             }
             assertThat(register(gateway, MIXED_BUNDLE)).isEqualTo("registered");
@@ -181,7 +181,7 @@ class BadFilesIT {
 
             restoreValidFiles();
 
-            for (BadFile bad : BadFile.values()) {
+            for (BadFile bad : BadFile.refusedAtStartup()) {
                 await(bad.name()).until(() -> refusal(gateway, bad.namespace()).isEmpty());
                 assertServedWithItsNode(gateway, bad.namespace());
             }

@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,37 +42,53 @@ class IdentityDocumentIT {
     void i2_theDocumentedCommands_createCredentialsThatWorkUntilRevoked() throws Exception {
         var unused = Tool.OPENSSL.path(); // Skips the test if openssl is not installed.
         Path workDir = Files.createDirectory(dir.resolve("own"));
-        run("sh", workDir);
+        run(script("sh"), workDir);
+
+        // Create a second tenant with the same commands. The revoked tenant is then not the last one in the file.
+        Path otherDir = Files.createDirectory(dir.resolve("other"));
+        run(script("sh").replace("alpha", "beta"), otherDir);
+        Files.move(otherDir.resolve("beta"), workDir.resolve("beta"));
+        String otherConfig = Files.readString(otherDir.resolve("gateway.yaml"));
+        Files.writeString(
+                workDir.resolve("gateway.yaml"),
+                otherConfig.substring(otherConfig.indexOf("  beta:")),
+                StandardOpenOption.APPEND);
 
         try (InProcessGateway gateway = GatewayBuilder.in(dir)
-                .certs(DevCerts.in(workDir))
-                .options("--config", workDir.resolve("gateway.yaml").toString())
-                .start()) {
-            try (GatewayClient client = GatewayClient.builder()
-                            .target(gateway.target())
-                            .credentials(NodeCredentials.fromDirectory(workDir.resolve("alpha/node-1")))
-                            .build();
-                    NodeSession session = client.register(NodeDescription.of("10.0.0.7", 5000))) {
-                assertThat(session.nodeId()).isEqualTo(1);
-                assertThat(session.isBootstrap()).isTrue();
+                        .certs(DevCerts.in(workDir))
+                        .options("--config", workDir.resolve("gateway.yaml").toString())
+                        .start();
+                GatewayClient alpha = client(gateway, workDir.resolve("alpha/node-1"));
+                GatewayClient beta = client(gateway, workDir.resolve("beta/node-1"));
+                NodeSession session = alpha.register(NodeDescription.of("10.0.0.7", 5000))) {
+            assertThat(session.nodeId()).isEqualTo(1);
+            assertThat(session.isBootstrap()).isTrue();
 
-                run("sh revoke", workDir);
-                await().until(() -> catchThrowableOfType(GatewayException.class, client::nodes) != null);
-                gateway.awaitLogged("Disconnecting alpha/node/1 because its certificate is no longer valid: ");
-            }
+            run(script("sh revoke"), workDir);
+            await().until(() -> catchThrowableOfType(GatewayException.class, alpha::nodes) != null);
+            gateway.awaitLogged("Disconnecting alpha/node/1 because its certificate is no longer valid: ");
+            assertThatCode(beta::nodes).doesNotThrowAnyException();
+            assertThat(gateway.log()).noneMatch(line -> line.contains("beta: ") && line.contains(" WARN "));
         }
     }
 
-    /**
-     * Runs the guide's code blocks as one shell script. Includes only blocks whose opening fence is labeled
-     * {@code tag}.
-     */
-    private static void run(String tag, Path directory) throws IOException, InterruptedException {
-        String script = Pattern.compile("^```" + tag + "\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE)
+    private static GatewayClient client(InProcessGateway gateway, Path credentials) throws Exception {
+        return GatewayClient.builder()
+                .target(gateway.target())
+                .credentials(NodeCredentials.fromDirectory(credentials))
+                .build();
+    }
+
+    /** Returns the guide's code blocks whose opening fence is labeled {@code tag}, as one shell script. */
+    private static String script(String tag) throws IOException {
+        return Pattern.compile("^```" + tag + "\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(Files.readString(DOCUMENT))
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .collect(Collectors.joining());
+    }
+
+    private static void run(String script, Path directory) throws IOException, InterruptedException {
         Process shell = new ProcessBuilder("sh", "-c", script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

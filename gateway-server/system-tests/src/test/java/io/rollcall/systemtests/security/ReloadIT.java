@@ -259,6 +259,15 @@ class ReloadIT {
                                 .validity(now.minus(2, ChronoUnit.DAYS), now.minus(1, ChronoUnit.DAYS))));
             }
         },
+        SETTING_THAT_PREVENTS_THE_NEXT_START("configuration", "gateway", "missing-ca.pem cannot be read") {
+            @Override
+            void applyTo(TenantFiles files) throws Exception {
+                TenantFiles.write(
+                        files.yaml,
+                        "oidc-issuer: https://localhost:1\noidc-client-id: console\noidc-roles: ops=viewer\noidc-ca: missing-ca.pem\n"
+                                + files.original(files.yaml));
+            }
+        },
         DAMAGED_BUNDLE("trust_policy", "alpha", "trust bundle of alpha: ") {
             @Override
             void applyTo(TenantFiles files) throws Exception {

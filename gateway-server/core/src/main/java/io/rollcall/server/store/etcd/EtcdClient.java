@@ -207,12 +207,30 @@ public final class EtcdClient implements Etcd {
         return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    private String logIn(ManagedChannel member, Path login) throws EtcdException {
+    /** Reads the configured certificate, key and login files without contacting etcd. */
+    public void checkCredentialFiles() throws EtcdException {
+        var unusedChannel = channels.current();
+        if (address.login().isPresent()) {
+            var unusedLogin = readLogin(address.login().get());
+        }
+    }
+
+    /** Returns the user name and the password. */
+    private static String[] readLogin(Path login) throws EtcdException {
         try {
             String[] parts = Files.readString(login).strip().split(":", 2);
             if (parts.length < 2) {
                 throw new IOException(login + " does not contain credentials in the form \"user:password\"");
             }
+            return parts;
+        } catch (IOException e) {
+            throw new EtcdException("etcd-login cannot be read (" + e.getMessage() + ")", true, e);
+        }
+    }
+
+    private String logIn(ManagedChannel member, Path login) throws EtcdException {
+        try {
+            String[] parts = readLogin(login);
             return ClientCalls.blockingUnaryCall(
                             member,
                             AuthGrpc.getAuthenticateMethod(),
@@ -224,8 +242,6 @@ public final class EtcdClient implements Etcd {
                     .getToken();
         } catch (StatusRuntimeException e) {
             throw handleFailure(member, e);
-        } catch (IOException e) {
-            throw new EtcdException("etcd-login cannot be read (" + e.getMessage() + ")", true, e);
         }
     }
 
