@@ -57,12 +57,14 @@ import io.rollcall.adminui.signin.PasswordPage;
 import io.rollcall.adminui.signin.ScrapeToken;
 import io.rollcall.adminui.signin.Sessions;
 import io.rollcall.adminui.signin.SignInPage;
+import io.rollcall.net.Network;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -105,6 +107,7 @@ public final class AdminConsole implements AutoCloseable {
      *
      * @param host the address to listen on, such as {@code localhost} or {@code 0.0.0.0}
      * @param port the port to listen on, 0 to 65535; 0 selects a free port
+     * @param balancers the addresses from which a PROXY protocol header is accepted
      * @param certificateChain the PEM certificate chain, starting with the console's own certificate
      * @param privateKey the unencrypted EC or RSA private key, in PEM format
      * @param dataDir the directory for the files that hold the initial administrator password and the bearer token for
@@ -117,6 +120,7 @@ public final class AdminConsole implements AutoCloseable {
     public record Settings(
             String host,
             int port,
+            List<Network> balancers,
             Path certificateChain,
             Path privateKey,
             Path dataDir,
@@ -131,7 +135,16 @@ public final class AdminConsole implements AutoCloseable {
 
         /** Creates settings for a standalone gateway without an OIDC provider. */
         public Settings(String host, int port, Path certificateChain, Path privateKey, Path dataDir) {
-            this(host, port, certificateChain, privateKey, dataDir, Optional.empty(), Optional.empty(), false);
+            this(
+                    host,
+                    port,
+                    List.of(),
+                    certificateChain,
+                    privateKey,
+                    dataDir,
+                    Optional.empty(),
+                    Optional.empty(),
+                    false);
         }
     }
 
@@ -224,6 +237,7 @@ public final class AdminConsole implements AutoCloseable {
                     config,
                     settings.host(),
                     settings.port(),
+                    settings.balancers(),
                     tls,
                     MAX_FORM_BYTES,
                     new ConsoleCallers(sessions, tokens, scrapeToken, HealthProbes.PATHS, MetricsPage.PATH),

@@ -66,7 +66,16 @@ public final class ConsoleFixture implements AutoCloseable {
         certificates = Certificates.writeTo(directory, "EC");
         data = directory.resolve("data");
         console = AdminConsole.start(
-                new Settings("localhost", 0, certificates.chain(), certificates.key(), data, externalUrl, oidc, true),
+                new Settings(
+                        "localhost",
+                        0,
+                        List.of(),
+                        certificates.chain(),
+                        certificates.key(),
+                        data,
+                        externalUrl,
+                        oidc,
+                        true),
                 store,
                 backend,
                 audit,

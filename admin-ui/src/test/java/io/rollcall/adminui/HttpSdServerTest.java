@@ -142,8 +142,8 @@ class HttpSdServerTest {
     @BeforeAll
     static void start() throws IOException, GeneralSecurityException {
         certificates = Certificates.writeTo(directory, "EC");
-        server =
-                HttpSdServer.start("localhost", 0, certificates.chain(), certificates.key(), gateway, gateway, gateway);
+        server = HttpSdServer.start(
+                "localhost", 0, List.of(), certificates.chain(), certificates.key(), gateway, gateway, gateway);
     }
 
     @AfterAll

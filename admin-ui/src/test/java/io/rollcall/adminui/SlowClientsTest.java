@@ -10,8 +10,10 @@ import io.rollcall.adminui.https.HttpsConnector;
 import io.rollcall.adminui.https.HttpsServer;
 import io.rollcall.adminui.https.PemIdentity;
 import io.rollcall.adminui.limits.Caller;
+import io.rollcall.net.Network;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +69,7 @@ class SlowClientsTest {
                             config,
                             "localhost",
                             0,
+                            List.of(Network.parse("127.0.0.1")),
                             tls,
                             MAX_BODY,
                             request -> Caller.ANONYMOUS,
@@ -140,6 +143,19 @@ class SlowClientsTest {
         assertAnotherClientIsServed();
         ticker.advance(Duration.ofSeconds(1));
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void anIncompleteProxyHeader_isDisconnectedAtTheDeadlineForTheFirstRequest() throws IOException {
+        Socket socket = connect();
+        send(socket, "PROXY TCP4 ");
+        assertAnotherClientIsServed();
+        socket.setSoTimeout(100);
+        // Advance the clock repeatedly, because the deadline starts only when the server has read the bytes.
+        await().ignoreExceptionsInstanceOf(SocketTimeoutException.class).until(() -> {
+            ticker.advance(ClientLimits.defaults().firstRequestTimeout());
+            return socket.getInputStream().read() == -1;
+        });
     }
 
     private void assertAnotherClientIsServed() throws IOException {

@@ -61,11 +61,12 @@ final class ConnectionLimiter implements Connection.Listener {
 
     /**
      * Starts tracking a new connection. Jetty also reports the HTTP connections that it layers on top of each TLS
-     * connection; this method ignores those HTTP connections, so that each socket is counted once.
+     * connection; this method ignores those HTTP connections, so that each socket is counted once. A socket from a
+     * load balancer counts against the balancer's address until its PROXY header has arrived.
      */
     @Override
     public void onOpened(Connection connection) {
-        if (connection instanceof SslConnection) {
+        if (!(connection.getEndPoint() instanceof SslConnection.SslEndPoint)) {
             String network = network(connection.getEndPoint().getRemoteSocketAddress());
             ClientConnection client = new ClientConnection(connection, network, ticker.read());
             synchronized (this) {

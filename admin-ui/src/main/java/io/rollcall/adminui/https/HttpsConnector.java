@@ -1,10 +1,12 @@
 package io.rollcall.adminui.https;
 
+import io.rollcall.net.Network;
 import java.io.IOException;
 import java.security.KeyStore;
 import java.security.cert.CRL;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -138,12 +140,17 @@ public final class HttpsConnector {
         }
     }
 
-    /** Creates an HTTPS connector. The caller must add the connector to the server. */
+    /**
+     * Creates an HTTPS connector. The caller must add the connector to the server.
+     *
+     * @param balancers the addresses from which a PROXY protocol header is accepted
+     */
     public static ServerConnector create(
             Server server,
             HttpConfiguration defaults,
             String host,
             int port,
+            List<Network> balancers,
             SslContextFactory.Server tls,
             ConnectionLimiter connections) {
         HttpConfiguration http = new HttpConfiguration(defaults);
@@ -157,11 +164,13 @@ public final class HttpsConnector {
         http2.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
         http2.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
 
+        SslConnectionFactory ssl = new SslConnectionFactory(tls, alpn.getProtocol());
         ServerConnector connector = new ServerConnector(
                 server,
                 1,
                 1,
-                new SslConnectionFactory(tls, alpn.getProtocol()),
+                new ProxyHeaderConnectionFactory(balancers, ssl),
+                ssl,
                 alpn,
                 http2,
                 new HttpConnectionFactory(http));

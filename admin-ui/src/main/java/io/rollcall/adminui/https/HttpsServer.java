@@ -3,7 +3,9 @@ package io.rollcall.adminui.https;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.config.JavalinConfig;
 import io.rollcall.net.HostPort;
+import io.rollcall.net.Network;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.Connection;
@@ -56,6 +58,7 @@ public final class HttpsServer {
             JavalinConfig config,
             String host,
             int port,
+            List<Network> balancers,
             SslContextFactory.Server tls,
             int maxBodyBytes,
             CallerIdentifier callers,
@@ -72,7 +75,8 @@ public final class HttpsServer {
             prepare(server, grpcHandler, connections);
         });
         config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
-        config.jetty.addConnector((server, http) -> HttpsConnector.create(server, http, host, port, tls, connections));
+        config.jetty.addConnector(
+                (server, http) -> HttpsConnector.create(server, http, host, port, balancers, tls, connections));
     }
 
     /**
@@ -84,6 +88,7 @@ public final class HttpsServer {
     public static Server create(
             String host,
             int port,
+            List<Network> balancers,
             SslContextFactory.Server tls,
             Handler handler,
             Connection.Listener listener,
@@ -99,7 +104,7 @@ public final class HttpsServer {
 
         prepare(server, bufferingHandler, connections);
         ServerConnector connector =
-                HttpsConnector.create(server, new HttpConfiguration(), host, port, tls, connections);
+                HttpsConnector.create(server, new HttpConfiguration(), host, port, balancers, tls, connections);
         connector.addBean(listener);
         server.addConnector(connector);
         return server;

@@ -10,8 +10,10 @@ import io.rollcall.adminui.https.HttpsConnector;
 import io.rollcall.adminui.https.HttpsServer;
 import io.rollcall.adminui.https.PemIdentity;
 import io.rollcall.adminui.limits.Caller;
+import io.rollcall.net.Network;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -41,6 +43,7 @@ public final class HttpSdServer implements AutoCloseable {
      * Starts listening.
      *
      * @param port the port, from 0 to 65535; 0 selects a free port
+     * @param balancers the addresses from which a PROXY protocol header is accepted
      * @param certificateChain a file of PEM certificates, starting with the server's own
      * @param privateKey a file with the server's unencrypted PEM key
      * @param threadMonitor notified of each request that fails with an {@link Error}
@@ -49,6 +52,7 @@ public final class HttpSdServer implements AutoCloseable {
     public static <C> HttpSdServer start(
             String host,
             int port,
+            List<Network> balancers,
             Path certificateChain,
             Path privateKey,
             ClientCertificates<C> certificates,
@@ -61,6 +65,7 @@ public final class HttpSdServer implements AutoCloseable {
         Server server = HttpsServer.create(
                 host,
                 port,
+                balancers,
                 tls,
                 new TargetsHandler<>(clients, backend, threadMonitor),
                 clients,

@@ -90,6 +90,7 @@ final class ConsolePort {
                 new AdminConsole.Settings(
                         host,
                         port.get(),
+                        config.balancersOf("console"),
                         config.get(Setting.TLS_CERTIFICATE),
                         config.get(Setting.TLS_KEY),
                         config.get(Setting.DATA_DIR),

@@ -44,6 +44,7 @@ final class HttpSdPort {
         server = Optional.of(closer.register(HttpSdServer.start(
                 host,
                 port.get(),
+                config.balancersOf("sd"),
                 config.get(Setting.TLS_CERTIFICATE),
                 config.get(Setting.TLS_KEY),
                 new HttpsClientAuthenticator(

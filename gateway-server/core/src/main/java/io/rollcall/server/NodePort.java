@@ -74,7 +74,7 @@ final class NodePort {
             Closer closer) {
         sockets = closer.register(SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS),
-                config.get(Setting.PROXY_PROTOCOL_FROM),
+                config.balancersOf("node"),
                 core.audit.access(),
                 core.ticker::nanos));
         heartbeats = new HeartbeatService(

@@ -1,5 +1,6 @@
 package io.rollcall.server.config;
 
+import io.rollcall.net.Network;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,15 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
     /** Returns whether the registry is stored in etcd, where several gateways can share it. */
     public boolean isShared() {
         return get(Setting.STORE).equals("etcd");
+    }
+
+    /**
+     * Returns the load balancers from which a port accepts PROXY protocol headers.
+     *
+     * @param port one of the values of {@link Setting#PROXY_PROTOCOL_PORTS}
+     */
+    public List<Network> balancersOf(String port) {
+        return get(Setting.PROXY_PROTOCOL_PORTS).contains(port) ? get(Setting.PROXY_PROTOCOL_FROM) : List.of();
     }
 
     /** Returns the rules for validating certificates and tokens. */

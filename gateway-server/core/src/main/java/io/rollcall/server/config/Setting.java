@@ -96,6 +96,15 @@ public final class Setting<T> {
                     + " PROXY protocol header.",
             "LIST");
 
+    public static final Setting<List<String>> PROXY_PROTOCOL_PORTS = new Setting<>(
+            "proxy-protocol-ports",
+            ReloadMode.AT_START,
+            "node",
+            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "sd"))),
+            "Comma-separated ports to which proxy-protocol-from applies: node, console and sd. List a port only if the"
+                    + " load balancers add a header to every client connection that they forward to it.",
+            "LIST");
+
     public static final Setting<Path> DATA_DIR = path(
             "data-dir",
             ReloadMode.AT_START,

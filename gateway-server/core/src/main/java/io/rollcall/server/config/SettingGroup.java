@@ -15,7 +15,8 @@ enum SettingGroup {
             Setting.PORT,
             Setting.CONSOLE_PORT,
             Setting.SD_PORT,
-            Setting.PROXY_PROTOCOL_FROM),
+            Setting.PROXY_PROTOCOL_FROM,
+            Setting.PROXY_PROTOCOL_PORTS),
     AUTHENTICATION(
             "TLS and authentication",
             Setting.TLS_CERTIFICATE,

@@ -399,6 +399,17 @@ class ConfigReaderTest {
     }
 
     @Test
+    void proxyHeaders_areAcceptedOnlyOnTheListedPorts() throws IOException {
+        String balanced = MINIMAL + "proxy-protocol-from: 10.0.0.2\n";
+        assertThat(read(balanced).balancersOf("node")).hasSize(1);
+        assertThat(read(balanced).balancersOf("console")).isEmpty();
+        assertThat(read(balanced + "proxy-protocol-ports: console, sd\n").balancersOf("node"))
+                .isEmpty();
+        assertThatThrownBy(() -> read(balanced + "proxy-protocol-ports: 8443\n"))
+                .hasMessageContainingAll("proxy-protocol-ports", "console");
+    }
+
+    @Test
     void anInvalidSetting_causesNoErrorForRelatedSettings() {
         assertThatThrownBy(() -> read(MINIMAL + "heartbeat-interval: often\nnode-timeout: 1s\n"))
                 .isInstanceOf(ConfigException.class)

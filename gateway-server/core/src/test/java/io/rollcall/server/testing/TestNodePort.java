@@ -109,10 +109,7 @@ public final class TestNodePort implements AutoCloseable {
                 ProtoReflectionServiceV1.newInstance().bindService());
         permissions.requireAll(services);
         sockets = SocketTracker.forNodes(
-                config.get(Setting.MAX_CONNECTIONS),
-                config.get(Setting.PROXY_PROTOCOL_FROM),
-                listener,
-                System::nanoTime);
+                config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), listener, System::nanoTime);
         ConnectionIdentifier identifier = new ConnectionIdentifier(authenticator, sockets::gracefulClose);
         endpoint = new GrpcEndpoint(
                         config.settings().with(Setting.PORT, 0),

@@ -32,9 +32,37 @@ public final class HaProxy implements AutoCloseable {
 
     /** Starts HAProxy. Its connections to the gateways use {@code source} as their source IP address. */
     public HaProxy(Path dir, List<RunningGateway> gateways, String source) throws IOException {
-        Path file = Files.writeString(dir.resolve("haproxy.cfg"), configuration(gateways, source));
-        process = ChildProcess.command(
+        process = start(dir, configuration(gateways, source));
+    }
+
+    /**
+     * Starts an HAProxy that forwards to one HTTPS port of a gateway.
+     *
+     * @param options further options for HAProxy's {@code server} line
+     */
+    public HaProxy(Path dir, String url, String source, String options) throws IOException {
+        process = start(dir, """
+                listen https
+                    mode tcp
+                    timeout connect 1m
+                    timeout client 1m
+                    timeout server 1m
+                    option httpchk GET /readyz
+                    option log-health-checks
+                    bind 127.0.0.1:%d
+                    server gateway 127.0.0.1:%d source %s %s
+                """.formatted(port, URI.create(url).getPort(), source, options));
+    }
+
+    private ChildProcess start(Path dir, String configuration) throws IOException {
+        Path file = Files.writeString(dir.resolve("haproxy-" + port + ".cfg"), configuration);
+        return ChildProcess.command(
                 List.of(Tool.HAPROXY.path(), "-db", "-f", file.toString()), Map.of("LD_LIBRARY_PATH", libraries()));
+    }
+
+    /** Returns the lines that HAProxy has printed, which include the results of health checks. */
+    public List<String> log() {
+        return process.lines();
     }
 
     /** Returns the {@code host:port} to which nodes connect. */

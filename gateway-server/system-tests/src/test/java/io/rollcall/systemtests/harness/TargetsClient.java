@@ -29,7 +29,14 @@ public final class TargetsClient {
     /** Creates a client with the given certificate and token. If either is null, it is not sent. */
     public TargetsClient(RunningGateway gateway, @Nullable Credential credential, @Nullable String token)
             throws IOException, GeneralSecurityException {
-        this.url = gateway.httpSdUrl() + "/sd/v1/targets";
+        this(gateway, gateway.httpSdUrl(), credential, token);
+    }
+
+    /** Creates a client that connects to another URL than the gateway's own, such as that of a load balancer. */
+    public TargetsClient(
+            RunningGateway gateway, String baseUrl, @Nullable Credential credential, @Nullable String token)
+            throws IOException, GeneralSecurityException {
+        this.url = baseUrl + "/sd/v1/targets";
         this.token = token;
         this.http = HttpClient.newBuilder()
                 .sslContext(ConsoleHttp.trusting(

@@ -1,19 +1,28 @@
 package io.rollcall.systemtests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.TargetsClient;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,7 +50,12 @@ class BalancerIT {
 
     @BeforeAll
     static void start() throws IOException {
-        gateway = InProcessGateway.start(dir, "--proxy-protocol-from", "10.0.0.0/8, " + BALANCER);
+        gateway = InProcessGateway.start(
+                dir,
+                "--proxy-protocol-from",
+                "10.0.0.0/8, " + BALANCER,
+                "--proxy-protocol-ports=node,console,sd",
+                "--sd-port=0");
     }
 
     @AfterAll
@@ -66,6 +80,60 @@ class BalancerIT {
                             .path("from")
                             .asText())
                     .startsWith("127.0.0.1:");
+        }
+    }
+
+    @Test
+    void theConsoleBehindHaProxy_passesChecksThatHaveAHeader_andAuditsTheUsersOwnAddress() throws Exception {
+        String options = "send-proxy-v2 check check-ssl check-send-proxy verify none inter 1m";
+        try (HaProxy haproxy = new HaProxy(dir, gateway.consoleUrl(), BALANCER, options)) {
+            await().until(() -> haproxy.log().stream().anyMatch(line -> line.contains("Health check")));
+            assertThat(haproxy.log()).anyMatch(line -> line.contains("Layer7 check passed"));
+
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("https://" + haproxy.target() + "/api/v1/namespaces"))
+                    .header("Authorization", "Bearer unknown")
+                    .build();
+            assertThat(ConsoleHttp.client(gateway)
+                            .send(request, BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(401);
+            assertThat(new AuditLines(gateway.dataDir())
+                            .await("sign-in", line -> true)
+                            .path("from")
+                            .asText())
+                    .isEqualTo("127.0.0.1");
+        }
+    }
+
+    @Test
+    void serviceDiscoveryBehindHaProxy_isServed_andTheAuditLogNamesTheClientsOwnAddress() throws Exception {
+        DevCredentials operator = gateway.certs().namespace("alpha").operator();
+        try (HaProxy haproxy = new HaProxy(dir, gateway.httpSdUrl(), BALANCER, "send-proxy")) {
+            TargetsClient client =
+                    new TargetsClient(gateway, "https://" + haproxy.target(), operator.credential(), operator.token());
+            await().ignoreExceptionsInstanceOf(ConnectException.class)
+                    .until(() -> client.get("").statusCode() == 200);
+            assertThat(new AuditLines(gateway.dataDir())
+                            .await(
+                                    "connection",
+                                    line -> line.path("caller").asText().contains("/operator"))
+                            .path("from")
+                            .asText())
+                    .startsWith("127.0.0.1:");
+        }
+    }
+
+    @Test
+    void theConsole_refusesAProxyHeaderFromAnUntrustedAddress() throws Exception {
+        int port = URI.create(gateway.consoleUrl()).getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(HexFormat.of().parseHex(LOCAL_HEADER));
+            SSLSocket tls =
+                    (SSLSocket) ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"))
+                            .getSocketFactory()
+                            .createSocket(socket, "localhost", port, true);
+            assertThatThrownBy(tls::startHandshake).isInstanceOf(IOException.class);
         }
     }
 
