@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the admin console's records, such as accounts, blocked certificates and quota overrides, in the SQLite
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     /** The name of the database file in the gateway's data directory. */
     static final String FILE = "console.db";
+
+    private static final Logger log = LoggerFactory.getLogger(SqliteConsoleStore.class);
 
     private static final String RECOVERY_ADVICE =
             "restore a copy of it. To start with a newly created administrator and no other accounts, with all"
@@ -49,7 +53,15 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      * @throws IOException if the store is expected but missing; the message explains what to do
      */
     public static void requireNotLost(Path directory, boolean isExpected) throws IOException {
-        new DatabaseCreation(fileIn(directory)).requestUnlessLost(isExpected);
+        DatabaseFile file = fileIn(directory);
+        new DatabaseCreation(file).requestUnlessLost(isExpected);
+        if (!file.exists() && DatabaseFile.in(directory).exists()) {
+            log.warn(
+                    "{} has a registry but no {}, so the console starts without earlier accounts, certificate blocks"
+                            + " and quota overrides; to keep them, stop the gateway and restore that file too",
+                    directory,
+                    FILE);
+        }
     }
 
     private static DatabaseFile fileIn(Path directory) throws IOException {

@@ -238,6 +238,7 @@ class EtcdMaintenanceIT {
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("home"), "--store", "sqlite");
                 MemberChannel node1 = node(gateway, 1)) {
             assertThat(listed(node1)).containsExactly(1, 2);
+            gateway.awaitLogged("has a registry but no console.db");
         }
     }
 
