@@ -75,7 +75,9 @@ class SignedInClientsTest extends ConsoleTest {
     void i4_pages_haveABoundedSize_andUnreadPagesAreLimited() throws IOException {
         fillAlpha(1_000, 15);
         String largest = "/namespaces/alpha?size=1000";
-        assertThat(ann.get(largest).body().length()).isLessThan(1_500_000);
+        String page = ann.get(largest).body();
+        assertThat(page.length()).isLessThan(1_500_000);
+        assertThat(page).contains("x…</span>", ">12 more</a>");
         assertThat(ann.get("/events?size=1001").statusCode()).isEqualTo(400);
 
         assertThat(served(stalled.get(largest, cookie(ann), 30))).isBetween(6, 12);

@@ -15,16 +15,26 @@ import java.util.function.ToIntFunction;
 public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, String>> metadata) {
     private static final int MAX_ITEMS = 8;
     private static final int MAX_CHARACTERS = 256;
+    private static final int MAX_TEXT_LENGTH = 80;
 
     public static NodeExcerpt of(NodeView node) {
         List<Map.Entry<String, String>> sorted = node.metadata().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
+                .map(entry -> Map.entry(shorten(entry.getKey()), shorten(entry.getValue())))
                 .toList();
         return new NodeExcerpt(
-                fitting(node.capabilities(), String::length),
+                fitting(node.capabilities().stream().map(NodeExcerpt::shorten).toList(), String::length),
                 fitting(
                         sorted,
                         entry -> entry.getKey().length() + entry.getValue().length()));
+    }
+
+    private static String shorten(String text) {
+        if (text.length() <= MAX_TEXT_LENGTH) {
+            return text;
+        }
+        boolean splitsSurrogatePair = Character.isLowSurrogate(text.charAt(MAX_TEXT_LENGTH));
+        return text.substring(0, splitsSurrogatePair ? MAX_TEXT_LENGTH - 1 : MAX_TEXT_LENGTH) + "…";
     }
 
     private static <T> List<T> fitting(List<T> items, ToIntFunction<T> length) {

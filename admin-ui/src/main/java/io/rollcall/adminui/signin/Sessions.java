@@ -50,7 +50,7 @@ public final class Sessions {
     /** The per-user limit prevents one user from evicting the sessions of other users by signing in repeatedly. */
     private static final int MAX_SESSIONS_PER_USER = 20;
 
-    private static final Comparator<StoredSession> LEAST_RECENTLY_USED = Comparator.comparing(StoredSession::used);
+    private static final Comparator<StoredSession> BY_LAST_USE = Comparator.comparing(StoredSession::used);
 
     private final StoredRecords<StoredSession> sessions;
     private final Accounts accounts;
@@ -225,11 +225,11 @@ public final class Sessions {
                 .filter(stored -> stored.session().user().equals(user))
                 .toList();
         if (own.size() >= MAX_SESSIONS_PER_USER) {
-            end(Collections.min(own, LEAST_RECENTLY_USED).session());
+            end(Collections.min(own, BY_LAST_USE).session());
         }
         List<StoredSession> all = List.copyOf(sessions.all());
         if (all.size() >= MAX_SESSIONS) {
-            end(Collections.min(all, busiestNamespaceFirst(all).thenComparing(LEAST_RECENTLY_USED))
+            end(Collections.min(all, busiestNamespaceFirst(all).thenComparing(BY_LAST_USE))
                     .session());
         }
     }
