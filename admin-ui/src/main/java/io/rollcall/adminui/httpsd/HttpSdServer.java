@@ -24,8 +24,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
  * namespace, and the response lists the nodes of that namespace.
  *
  * <pre>
- *  Prometheus ──TLS, client certificate──► {@link ClientCertificates} ──► {@link TargetsHandler} ──► {@link
- *  HttpSdBackend}
+ *  Prometheus ──TLS, client certificate──► ClientCertificates ──► TargetsHandler ──► HttpSdBackend
  * </pre>
  *
  * Thread-safe.
