@@ -7,7 +7,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 
 /**
  * The layout of the gateway's log, configured in logback.xml. Any message or exception may quote untrusted text, so
@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * cannot control a terminal or pass for another entry.
  */
 public final class LogLayout extends PatternLayout {
+    /** The line break before a line that is not yet indented, unlike the frames of a stack trace. */
+    private static final Pattern UNINDENTED_LINE = Pattern.compile("\\n(?!\\t)");
+
     @Override
     public String doLayout(ILoggingEvent event) {
         return sanitize(super.doLayout(event));
@@ -33,7 +36,9 @@ public final class LogLayout extends PatternLayout {
     }
 
     private static String sanitize(String entry) {
-        String newline = System.lineSeparator();
-        return entry.lines().map(Printable::lines).collect(Collectors.joining(newline + "  ", "", newline));
+        String indented = UNINDENTED_LINE
+                .matcher(entry.replace("\r\n", "\n").stripTrailing())
+                .replaceAll("\n  ");
+        return Printable.lines(indented) + System.lineSeparator();
     }
 }

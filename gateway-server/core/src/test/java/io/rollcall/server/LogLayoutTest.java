@@ -47,8 +47,8 @@ class LogLayoutTest {
     }
 
     private static void assertIsOneEntry(String entry) {
-        assertThat(entry).contains("IOException: a??????b", "\tat io.rollcall.server.LogLayoutTest");
+        assertThat(entry).contains("IOException: a??????b", "\n\tat io.rollcall.server.LogLayoutTest");
         List<String> lines = entry.lines().toList();
-        assertThat(lines.subList(1, lines.size())).allMatch(line -> line.startsWith("  "));
+        assertThat(lines.subList(1, lines.size())).allMatch(line -> line.matches("[ \t].*"));
     }
 }
