@@ -25,21 +25,29 @@ public final class NodeDiagnosis {
     /** Older refusals of untrusted certificates are ignored, because any client can claim the node's identity. */
     private static final Duration MAX_CLAIM_AGE = Duration.ofMinutes(10);
 
-    private final ConsoleBackend backend;
     private final String member;
     private final JoinReport report;
     /** The node's events, newest first. */
     private final List<GatewayEvent> events;
 
+    /** The refusals that have no namespace, newest first. Only users with access to all namespaces can see them. */
+    private final List<GatewayEvent> untrusted;
+
+    private final List<CertificateBlock> blocks;
     private final Instant now;
 
     public NodeDiagnosis(ConsoleBackend backend, String namespace, int node, Instant now) {
-        this.backend = backend;
         this.member = NodeModel.member(namespace, node);
         this.report = backend.reports().joinReport(namespace, node);
         this.events = backend.reports()
                 .events(EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(node))
                 .events();
+        this.untrusted = backend.reports()
+                .events(EventQuery.newest(MAX_EVENTS)
+                        .inNamespace(ConsoleBackend.GATEWAY)
+                        .ofKind(EventKind.REFUSAL))
+                .events();
+        this.blocks = backend.admission().blocks();
         this.now = now;
     }
 
@@ -72,7 +80,7 @@ public final class NodeDiagnosis {
     }
 
     private Optional<CertificateBlock> block(String serial) {
-        return backend.admission().blocks().stream()
+        return blocks.stream()
                 .filter(block -> block.certificate().member().equals(member)
                         && block.certificate().serial().equals(serial))
                 .findFirst();
@@ -97,12 +105,8 @@ public final class NodeDiagnosis {
                                 event.kind() == EventKind.ACCESS && event.id().compareTo(refusal.id()) > 0);
     }
 
-    /** These refusals have no namespace, so only users with access to all namespaces can see them. */
     private Optional<NodeProblem> untrustedCertificate() {
-        EventQuery query = EventQuery.newest(MAX_EVENTS)
-                .inNamespace(ConsoleBackend.GATEWAY)
-                .ofKind(EventKind.REFUSAL);
-        return backend.reports().events(query).events().stream()
+        return untrusted.stream()
                 .filter(this::isFromNode)
                 .findFirst()
                 .filter(refusal -> refusal.time().isAfter(now.minus(MAX_CLAIM_AGE)))

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
@@ -248,7 +249,7 @@ class ConsoleBrowserIT {
      */
     @Test
     @Tag("long")
-    void everyPage_isAccessible_andFitsPhones_withRealData() throws IOException {
+    void everyPage_isAccessible_andFitsPhones_withRealData() throws Exception {
         List<String> problems = new ArrayList<>();
         int shown = 0;
         for (String path : pages()) {
@@ -266,12 +267,18 @@ class ConsoleBrowserIT {
         assertThat(problems).isEmpty();
     }
 
-    private static List<String> pages() throws IOException {
+    private static List<String> pages() throws Exception {
+        ConsoleHttp admin = new ConsoleHttp(gateway);
+        admin.signIn("admin", gateway.consolePassword());
+        String event = new ObjectMapper()
+                .readTree(admin.page("/api/v1/audit?size=1"))
+                .at("/events/0/id")
+                .asText();
         List<String> pages =
                 new ArrayList<>(List.of("/namespaces/none", "/namespaces/one", "/namespaces/some?size=20"));
         for (String route : ConsoleRoutes.all(gateway, dir.resolve("routes"))) {
             if (route.matches("/(?!api/|search)[^*]*") && !ConsoleRoutes.NON_TENANT_ROUTES.contains(route)) {
-                pages.add(ConsoleRoutes.path(route, "many", 1, "1"));
+                pages.add(ConsoleRoutes.path(route, "many", 1, event));
             }
         }
         pages.addAll(List.of("/namespaces/many/quotas/quota-nodes/change", "/account", "/password", "/nothing"));
