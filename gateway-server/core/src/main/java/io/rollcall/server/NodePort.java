@@ -160,7 +160,7 @@ final class NodePort {
         List<ServerInterceptor> inOrder = new ArrayList<>(List.of(new SubjectInterceptor(permissions)));
         peers.ifPresent(it -> {
             inOrder.add(new AwaitOwnerInterceptor(it.noOwnerRetry, connections::requireStillValid));
-            inOrder.add(new ForwardingInterceptor(parts.registry, traffic::isWrite, it.links));
+            inOrder.add(new ForwardingInterceptor(parts.registry, traffic::isWrite, it.links, core.threads.lists));
         });
         ServerServiceDefinition definition = ServerInterceptors.interceptForward(gateway, inOrder);
         return List.of(

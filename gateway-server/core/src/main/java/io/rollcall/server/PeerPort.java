@@ -6,6 +6,7 @@ import io.rollcall.server.access.AccessInterceptor;
 import io.rollcall.server.access.SubjectInterceptor;
 import io.rollcall.server.alarm.Alarm.AlarmType;
 import io.rollcall.server.alarm.Alarms;
+import io.rollcall.server.cluster.OwnerRevisionInterceptor;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.ForwardedActionService;
@@ -80,7 +81,8 @@ final class PeerPort {
                                 new ForwardedCallerInterceptor(),
                                 new AccessInterceptor(nodes.permissions),
                                 nodes.admission,
-                                new SubjectInterceptor(nodes.permissions)),
+                                new SubjectInterceptor(nodes.permissions),
+                                new OwnerRevisionInterceptor(parts.registry)),
                         new ForwardedHeartbeatService(
                                         parts.registry,
                                         parts.leases,

@@ -18,6 +18,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.v1.GatewayServiceGrpc;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +27,21 @@ import org.jspecify.annotations.Nullable;
  * call uses the same method and carries the original caller's identity. If forwarding fails before the request was
  * sent, the call is refused with {@link Refusal#NOT_OWNER}.
  *
+ * <p>A successful reply waits up to 3 s for this gateway to receive the change from etcd, so that the caller's next
+ * read at this gateway includes the change.
+ *
  * <p>This interceptor runs immediately before the service, so the messages that it receives are already parsed.
  */
 public final class ForwardingInterceptor implements ServerInterceptor {
     private final Registry registry;
     private final Predicate<MethodDescriptor<?, ?>> isChange;
     private final PeerLinks peers;
+    private final Executor replyExecutor;
 
-    public ForwardingInterceptor(Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, PeerLinks peers) {
+    /** @param replyExecutor sends the replies, which would otherwise be sent on the registry's writer thread */
+    public ForwardingInterceptor(
+            Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, PeerLinks peers, Executor replyExecutor) {
+        this.replyExecutor = replyExecutor;
         this.registry = registry;
         this.isChange = isChange;
         this.peers = peers;
@@ -46,7 +54,7 @@ public final class ForwardingInterceptor implements ServerInterceptor {
         NamespaceName namespace = CurrentCall.caller().namespace();
         return registry.of(namespace).isOwner() || !isChange.test(method)
                 ? next.startCall(call, headers)
-                : new ForwardingListener<>(call, peers.link(namespace));
+                : new ForwardingListener<>(call, registry.of(namespace), peers.link(namespace));
     }
 
     private static <Q, R> MethodDescriptor<Q, R> withFullServiceName(MethodDescriptor<Q, R> method) {
@@ -60,13 +68,15 @@ public final class ForwardingInterceptor implements ServerInterceptor {
      * Forwards one call. The outgoing call is created in the incoming call's context, so canceling the incoming call
      * also cancels the outgoing call.
      */
-    private static final class ForwardingListener<Q, R> extends ServerCall.Listener<Q> {
+    private final class ForwardingListener<Q, R> extends ServerCall.Listener<Q> {
         private final ServerCall<Q, R> call;
+        private final NamespaceRegistry namespace;
         private final SendTracker sendTracker = new SendTracker();
         private final ClientCall<Q, R> forwarded;
         private boolean hasRequest;
 
-        ForwardingListener(ServerCall<Q, R> call, PeerLink owner) {
+        ForwardingListener(ServerCall<Q, R> call, NamespaceRegistry namespace, PeerLink owner) {
+            this.namespace = namespace;
             this.call = call;
             this.forwarded = owner.channel()
                     .newCall(
@@ -80,7 +90,8 @@ public final class ForwardingInterceptor implements ServerInterceptor {
         public void onMessage(Q request) {
             hasRequest = true;
             forwarded.start(
-                    new ResponseRelay<>(call, sendTracker), ForwardedCallerInterceptor.header(CurrentCall.identity()));
+                    new ResponseRelay<>(call, namespace, sendTracker),
+                    ForwardedCallerInterceptor.header(CurrentCall.identity()));
             forwarded.request(2);
             forwarded.sendMessage(request);
         }
@@ -113,12 +124,14 @@ public final class ForwardingInterceptor implements ServerInterceptor {
         }
     }
 
-    private static final class ResponseRelay<R> extends ClientCall.Listener<R> {
+    private final class ResponseRelay<R> extends ClientCall.Listener<R> {
         private final ServerCall<?, R> call;
+        private final NamespaceRegistry namespace;
         private final SendTracker sendTracker;
         private @Nullable R reply;
 
-        ResponseRelay(ServerCall<?, R> call, SendTracker sendTracker) {
+        ResponseRelay(ServerCall<?, R> call, NamespaceRegistry namespace, SendTracker sendTracker) {
+            this.namespace = namespace;
             this.call = call;
             this.sendTracker = sendTracker;
         }
@@ -132,11 +145,22 @@ public final class ForwardingInterceptor implements ServerInterceptor {
         public void onClose(Status status, Metadata trailers) {
             R received = reply;
             if (status.isOk() && received != null) {
+                // The change is durable, so the reply is sent even if this gateway does not catch up in time.
+                var unused = namespace
+                        .stateAtLeast(OwnerRevisionInterceptor.revisionIn(trailers))
+                        .whenCompleteAsync((state, timeout) -> send(received), replyExecutor);
+            } else {
+                RefusalStatus.close(call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
+            }
+        }
+
+        private void send(R received) {
+            try {
                 call.sendHeaders(new Metadata());
                 call.sendMessage(received);
                 call.close(Status.OK, new Metadata());
-            } else {
-                RefusalStatus.close(call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
+            } catch (RuntimeException e) {
+                call.close(Status.fromThrowable(e), new Metadata());
             }
         }
 

@@ -23,12 +23,14 @@ import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.identity.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
+import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.Script;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -48,6 +50,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +107,37 @@ class AnyGatewayIT {
                             .getNodesList())
                     .extracting(NodeInfo::getNodeId)
                     .containsExactly(1);
+        }
+    }
+
+    @Test
+    void aForwardedWrite_isAnsweredAfterTheStandbyHasReceivedIt() throws Exception {
+        Semaphore relayPermit = new Semaphore(1);
+        String prefix = "--etcd-prefix=/" + UUID.randomUUID() + "/";
+        String[] store = {"--store", "etcd", prefix, "--etcd-compact=off", "--etcd-endpoints"};
+        EtcdProcess etcd = SharedEtcd.get();
+        try (Relay relay = new Relay(etcd.addresses().get(0).port(), () -> {
+                    relayPermit.acquire();
+                    relayPermit.release();
+                });
+                InProcessGateway first =
+                        startFrozen(first(dir, PEER_PORT).options(store).options(etcd.endpoints()));
+                InProcessGateway other =
+                        startFrozen(second(first, dir, PEER_PORT).options(store).options(relay.target()));
+                MemberChannel atOwner = node(first, 2);
+                MemberChannel atStandby = node(other, 1)) {
+            GetLeaderRequest request = GetLeaderRequest.getDefaultInstance();
+            register(atStandby, 1, 11);
+            relayPermit.acquire();
+            CompletableFuture<Long> termAtStandby = CompletableFuture.supplyAsync(() -> {
+                reportLeader(atStandby, 1, 11, 3);
+                return stub(atStandby).getLeader(request).getTerm();
+            });
+            await().during(Duration.ofMillis(200))
+                    .until(() -> stub(atOwner).getLeader(request).getTerm() == 3);
+            relayPermit.release();
+
+            assertThat(termAtStandby.join()).isEqualTo(3);
         }
     }
 
