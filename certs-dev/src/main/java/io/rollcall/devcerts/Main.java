@@ -1,6 +1,7 @@
 package io.rollcall.devcerts;
 
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -52,12 +53,15 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command and exits the JVM, even if the command throws. */
     public static void main(String... args) {
-        System.exit(run(commandLine(Clock.systemUTC()), args));
+        // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
+        PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        System.exit(run(commandLine(Clock.systemUTC()).setOut(out), args));
     }
 
     static int run(CommandLine line, String... args) {
         try {
-            return line.execute(args);
+            int exitCode = line.execute(args);
+            return line.getOut().checkError() ? fail(line, "cannot write to standard output", FAILED) : exitCode;
         } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
             return fail(line, unexpected(e), FAILED);
         }
@@ -70,6 +74,7 @@ public final class Main implements Callable<Integer> {
                 .description("Shows this help.")
                 .build());
         return new CommandLine(spec)
+                .setExpandAtFiles(false)
                 .registerConverter(NodeRange.class, Main::range)
                 .registerConverter(Path.class, Main::path)
                 .setParameterExceptionHandler((problem, args) -> {

@@ -91,6 +91,23 @@ class MainTest {
     }
 
     @Test
+    void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile() throws Exception {
+        Path file = Files.writeString(dir.resolve("arguments"), "a:1-1");
+
+        assertThat(run(dir.toString(), "--namespace", "@" + file)).isEqualTo(2);
+    }
+
+    @Test
+    void outputThatCannotBeWritten_isAFailure() {
+        PrintWriter closed = new PrintWriter(out);
+        closed.close();
+        CommandLine line = Main.commandLine(Clock.systemUTC()).setOut(closed).setErr(new PrintWriter(err, true));
+
+        assertThat(Main.run(line, "--help")).isEqualTo(1);
+        assertThat(err.toString()).contains("cannot write to standard output");
+    }
+
+    @Test
     void aRegularFileAsDirectory_isReportedWithItsPath() throws Exception {
         Path file = Files.createFile(dir.resolve("file"));
 

@@ -8,14 +8,16 @@ import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Health;
+import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
 import io.rollcall.client.WatchListener;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -23,8 +25,6 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,24 +43,25 @@ import java.util.stream.Stream;
  */
 final class Diagnostics implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
-    private static final int SNAPSHOT_TIMEOUT_SECONDS = 10;
     /** The clock skew that the gateway tolerates when it validates a token. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
 
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
 
     private final HostPort target;
-    private final Path directory;
+    private final NodeCredentials files;
+    private final Duration timeout;
     private final GatewayClient client;
 
     /** @param client a client that connects only to {@code target}. Closing this object closes the client. */
-    Diagnostics(String target, Path directory, GatewayClient client) {
+    Diagnostics(String target, NodeCredentials files, Duration timeout, GatewayClient client) {
         try {
             this.target = HostPort.parse(target, 8090);
         } catch (BadAddressException e) {
             throw new IllegalArgumentException("target: " + e.getMessage(), e);
         }
-        this.directory = directory;
+        this.files = files;
+        this.timeout = timeout;
         this.client = client;
     }
 
@@ -67,23 +69,19 @@ final class Diagnostics implements AutoCloseable {
         Finding check();
     }
 
-    /**
-     * The result of a check.
-     *
-     * @param isFatal whether the remaining checks cannot succeed and should be skipped
-     */
-    record Finding(String step, boolean isOk, String message, boolean isFatal) {
+    /** The result of a check. */
+    record Finding(String step, boolean isOk, String message, boolean isWarning) {
         static Finding ok(String step, String message) {
             return new Finding(step, true, message, false);
         }
 
         static Finding failure(String step, String message) {
-            return new Finding(step, false, message, true);
+            return new Finding(step, false, message, false);
         }
 
         /** Creates a finding for a problem that should be fixed but does not yet cause calls to fail. */
         static Finding warning(String step, String message) {
-            return new Finding(step, false, message, false);
+            return new Finding(step, true, message, true);
         }
     }
 
@@ -99,7 +97,7 @@ final class Diagnostics implements AutoCloseable {
     private Finding files() {
         return Finding.ok(
                 "files",
-                "loaded the certificate, key, CA bundle and token from " + directory + " for "
+                "loaded " + files.certificate() + " with its key, CA bundle and token for "
                         + (client.nodeId().isPresent()
                                 ? "node " + client.nodeId().getAsInt()
                                 : "an operator")
@@ -107,13 +105,17 @@ final class Diagnostics implements AutoCloseable {
     }
 
     private Finding certificate() {
-        Path file = directory.resolve("cert.pem");
+        Path file = files.certificate();
         Instant now = Instant.now();
         X509Certificate certificate;
-        try (InputStream in = Files.newInputStream(file)) {
-            certificate =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-        } catch (IOException | CertificateException e) {
+        try {
+            // The certificates may be in any order. Only the client's own certificate is not a CA.
+            List<X509Certificate> chain = Pem.certificates(Files.readAllBytes(file));
+            certificate = chain.stream()
+                    .filter(it -> it.getBasicConstraints() < 0)
+                    .findFirst()
+                    .orElse(chain.get(0));
+        } catch (IOException | PemException e) {
             return Finding.failure("certificate", "cannot read " + file + ": " + e.getMessage());
         }
         Instant expiresAt = certificate.getNotAfter().toInstant();
@@ -134,7 +136,7 @@ final class Diagnostics implements AutoCloseable {
     }
 
     private Finding token() {
-        Path file = directory.resolve("token.jwt");
+        Path file = files.token();
         JsonNode claims;
         try {
             String[] parts =
@@ -209,7 +211,7 @@ final class Diagnostics implements AutoCloseable {
             Stats stats = client.stats();
             return Finding.ok(
                     "permission",
-                    "the token was accepted; the namespace has " + stats.active() + " active nodes, and "
+                    "the token was accepted; the namespace has " + Formats.activeCount(stats) + " active nodes, and "
                             + (stats.leaderId() == 0
                                     ? "there is no leader"
                                     : "node " + stats.leaderId() + " is the leader"));
@@ -245,6 +247,11 @@ final class Diagnostics implements AutoCloseable {
             }
         } catch (GatewayException e) {
             return Finding.failure("registration", String.valueOf(e.getMessage()));
+        } catch (CompletionException e) {
+            String cause = e.getCause() instanceof GatewayException refusal
+                    ? refusal.getMessage()
+                    : "the gateway sent no snapshot within " + Formats.duration(timeout);
+            return Finding.failure("registration", "not tested because the bootstrap state is unknown: " + cause);
         }
     }
 
@@ -252,6 +259,8 @@ final class Diagnostics implements AutoCloseable {
      * Returns whether the cluster's bootstrap has been confirmed. Until then, it is unsafe to register a test node: the
      * gateway could choose the test node as the bootstrap node, or could treat the test node's registration as
      * confirmation of the bootstrap.
+     *
+     * @throws CompletionException if the watch fails or times out
      */
     private boolean isBootstrapped() {
         CompletableFuture<ClusterView> snapshot = new CompletableFuture<>();
@@ -260,10 +269,15 @@ final class Diagnostics implements AutoCloseable {
             public void snapshot(ClusterView view) {
                 snapshot.complete(view);
             }
+
+            @Override
+            public void outage(GatewayException cause) {
+                snapshot.completeExceptionally(cause);
+            }
         };
         ClusterWatch watch = client.watch(listener);
         try {
-            return snapshot.orTimeout(SNAPSHOT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            return snapshot.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .join()
                     .bootstrap()
                     .confirmed();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         description = {
             "Diagnoses why a node cannot connect.",
             "Checks the credential files, expiry dates, DNS, connectivity, TLS, clock skew and permissions."
-                    + " Exits with 6 if a check fails."
+                    + " Exits with 6 if a check fails, but not for a warning."
         })
 final class DoctorCommand implements Callable<Integer> {
     @Mixin
@@ -44,20 +44,17 @@ final class DoctorCommand implements Callable<Integer> {
     private boolean diagnose(String target) {
         Diagnostics diagnostics;
         try {
-            diagnostics = new Diagnostics(target, gateway.directory(), gateway.open(List.of(target)));
+            diagnostics = new Diagnostics(target, gateway.files(), gateway.timeout(), gateway.open(List.of(target)));
         } catch (CredentialsException e) {
             return print(target, Finding.failure("files", String.valueOf(e.getMessage())));
         }
         try (diagnostics) {
-            boolean isOk = true;
             for (Diagnostics.Step step : diagnostics.steps(shouldRegister)) {
-                Finding finding = step.check();
-                isOk &= print(target, finding);
-                if (finding.isFatal()) {
-                    break;
+                if (!print(target, step.check())) {
+                    return false; // Each step depends on the steps before it.
                 }
             }
-            return isOk;
+            return true;
         }
     }
 
@@ -66,8 +63,10 @@ final class DoctorCommand implements Callable<Integer> {
         json.put("target", target);
         json.put("step", finding.step());
         json.put("ok", finding.isOk());
+        json.put("warning", finding.isWarning());
         json.put("message", finding.message());
-        output.print(json, (finding.isOk() ? "ok    " : "FAIL  ") + finding.step() + ": " + finding.message());
+        String label = finding.isWarning() ? "WARN  " : finding.isOk() ? "ok    " : "FAIL  ";
+        output.print(json, label + finding.step() + ": " + finding.message());
         return finding.isOk();
     }
 }

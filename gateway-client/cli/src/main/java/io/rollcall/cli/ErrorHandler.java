@@ -2,7 +2,11 @@ package io.rollcall.cli;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.GatewayException;
+import io.rollcall.text.Printable;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -10,7 +14,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Prints a one-line error message for a failed command and selects the exit code.
+ * Prints a one-line error message for a failed command to standard error, and selects the exit code. With
+ * {@code --json}, the line is a JSON object.
  *
  * <p>The two picocli handler interfaces are implemented by a class, because lambdas would slow down startup. The
  * launcher scripts rely on a class data sharing (CDS) archive to start quickly, and picocli's interfaces are compiled
@@ -18,6 +23,13 @@ import picocli.CommandLine.ParseResult;
  * implementations from the archive.
  */
 final class ErrorHandler implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    private final boolean isJson;
+
+    /** Searches the raw arguments for {@code --json}, because the error may be that the arguments cannot be parsed. */
+    ErrorHandler(String... arguments) {
+        isJson = List.of(arguments).contains("--json");
+    }
+
     @Override
     public int handleParseException(ParameterException problem, String[] arguments) {
         return fail(problem.getCommandLine(), problem.getMessage() + " (see --help)", ExitCode.USAGE);
@@ -29,7 +41,10 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
             // When the gateway refuses a reset, its message suggests "reset with force". Reword that advice to name the
             // command-line option, --force.
             String message = String.valueOf(e.getMessage()).replace("or reset with force", "or pass --force");
-            return fail(line, message, ExitCode.of(e));
+            Map<String, Object> details = new LinkedHashMap<>();
+            details.put("code", e.code());
+            e.reason().ifPresent(reason -> details.put("reason", reason));
+            return fail(line, message, ExitCode.of(e), details);
         }
         if (problem instanceof CredentialsException e) {
             return fail(line, String.valueOf(e.getMessage()), ExitCode.CREDENTIALS);
@@ -40,10 +55,18 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         return fail(line, "internal error: " + problem, ExitCode.INTERNAL_ERROR);
     }
 
-    static int fail(CommandLine line, String message, int code) {
+    int fail(CommandLine line, String message, int exitCode) {
+        return fail(line, message, exitCode, Map.of());
+    }
+
+    private int fail(CommandLine line, String message, int exitCode, Map<String, Object> details) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("error", message);
+        json.put("exit_code", exitCode);
+        json.putAll(details);
         PrintWriter err = line.getErr();
-        err.println("rollcall: " + message);
+        err.println(isJson ? Json.line(json) : "rollcall: " + Printable.line(message));
         err.flush();
-        return code;
+        return exitCode;
     }
 }

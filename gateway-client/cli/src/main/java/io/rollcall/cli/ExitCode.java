@@ -12,6 +12,7 @@ final class ExitCode {
     static final int NOT_FOUND = 5;
     static final int CHECK_FAILED = 6;
     static final int INTERNAL_ERROR = 70;
+    static final int WRITE_FAILED = 74;
 
     private ExitCode() {}
 

@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
+import io.rollcall.client.Stats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -51,6 +52,15 @@ final class Formats {
     static String conflict(Leadership.Conflict conflict) {
         return "node " + conflict.reportedBy() + " reported node " + conflict.claimantId() + " as the leader of term "
                 + conflict.term() + ", but the recorded leader is node " + conflict.leaderId();
+    }
+
+    /** Returns the number of nodes with the status "active". The gateway's own count includes suspected nodes. */
+    static int activeCount(Stats stats) {
+        return stats.active() - stats.suspected();
+    }
+
+    static String nodeCounts(Stats stats) {
+        return activeCount(stats) + " active, " + stats.suspected() + " suspected, " + stats.failed() + " failed";
     }
 
     static Map<String, Object> revision(Revision revision) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,22 @@ final class GatewayOptions {
             names = "--credentials",
             paramLabel = "DIR",
             defaultValue = "${env:ROLLCALL_CREDENTIALS}",
-            description = "Directory that contains cert.pem, key.pem, token.jwt and the gateway's ca.pem.")
+            description =
+                    "Directory that contains cert.pem, key.pem, token.jwt and the gateway's ca.pem. The names tls.crt,"
+                            + " tls.key and ca.crt are accepted too.")
     private @Nullable Path credentials;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate. Overrides --credentials.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", description = "Private key. Overrides --credentials.")
+    private @Nullable Path key;
+
+    @Option(names = "--cacert", paramLabel = "FILE", description = "Gateway's CA. Overrides --credentials.")
+    private @Nullable Path caCertificates;
+
+    @Option(names = "--token-file", paramLabel = "FILE", description = "JWT. Overrides --credentials.")
+    private @Nullable Path token;
 
     @Option(
             names = "--server-name",
@@ -57,17 +72,29 @@ final class GatewayOptions {
         return Optional.ofNullable(serverName);
     }
 
-    /**
-     * Returns the credentials directory.
-     *
-     * @throws IllegalArgumentException if no directory was specified
-     */
-    Path directory() {
+    Duration timeout() {
+        return Duration.ofSeconds(timeout);
+    }
+
+    /** @throws IllegalArgumentException if the options do not specify all four credential files */
+    NodeCredentials files() {
+        return new NodeCredentials(
+                file(certificate, "--cert", NodeCredentials::certificate),
+                file(key, "--key", NodeCredentials::key),
+                file(caCertificates, "--cacert", NodeCredentials::caCertificates),
+                file(token, "--token-file", NodeCredentials::token));
+    }
+
+    private Path file(@Nullable Path specified, String option, Function<NodeCredentials, Path> inDirectory) {
+        if (specified != null) {
+            return specified;
+        }
         Path directory = credentials;
         if (directory == null) {
-            throw new IllegalArgumentException("no credentials; pass --credentials DIR or set ROLLCALL_CREDENTIALS");
+            throw new IllegalArgumentException(
+                    "missing credentials; pass --credentials DIR or " + option + " FILE, or set ROLLCALL_CREDENTIALS");
         }
-        return directory;
+        return inDirectory.apply(NodeCredentials.fromDirectory(directory));
     }
 
     /** Loads the credentials and returns a client, which connects on its first call. */
@@ -79,10 +106,8 @@ final class GatewayOptions {
         // Turn off gRPC's logging. Otherwise, gRPC would log a stack trace for each error that the commands already
         // report.
         GRPC_LOG.setLevel(Level.OFF);
-        GatewayClientBuilder builder = GatewayClient.builder()
-                .targets(addresses)
-                .credentials(NodeCredentials.fromDirectory(directory()))
-                .deadline(Duration.ofSeconds(timeout));
+        GatewayClientBuilder builder =
+                GatewayClient.builder().targets(addresses).credentials(files()).deadline(timeout());
         serverName().ifPresent(builder::serverName);
         return builder.build();
     }

@@ -81,11 +81,12 @@ final class JoinCommand implements Callable<Integer> {
                 ? gateway.targets()
                 : List.of((gatewayHost.contains(":") ? "[" + gatewayHost + "]" : gatewayHost) + ":" + port);
         ShutdownLatch shutdown = new ShutdownLatch();
+        output.onWriteError(shutdown::stop);
         try (GatewayClient client = gateway.open(targets)) {
             Integer expected = nodeId;
             if (expected != null && client.nodeId().orElse(0) != expected) {
-                throw new IllegalArgumentException("--node-id is " + expected + ", but the certificate in "
-                        + gateway.directory() + " belongs to "
+                throw new IllegalArgumentException("--node-id is " + expected + ", but the certificate "
+                        + gateway.files().certificate() + " belongs to "
                         + (client.nodeId().isPresent()
                                 ? "node " + client.nodeId().getAsInt()
                                 : "an operator"));
@@ -106,10 +107,10 @@ final class JoinCommand implements Callable<Integer> {
     private void printSummary(GatewayClient client, NodeSession session) {
         output.line("leader: " + session.leader().map(JoinCommand::text).orElse("none"));
         output.line("members: " + session.members().size());
-        session.members().forEach(member -> output.line(Output.truncate("  " + text(member))));
+        session.members().forEach(member -> output.line("  " + text(member)));
         Stats stats = client.stats();
-        output.line("statistics: " + stats.active() + " active, " + stats.failed() + " failed, term " + stats.term()
-                + ", revision " + stats.revision().number());
+        output.line("statistics: " + Formats.nodeCounts(stats) + ", term " + stats.term() + ", revision "
+                + stats.revision().number());
         output.line("staying registered; press Ctrl-C to leave");
     }
 

@@ -22,6 +22,9 @@ final class LeaderCommand implements Callable<Integer> {
         try (GatewayClient client = gateway.open()) {
             Leadership leadership = client.leader();
             output.print(Formats.leadership(leadership), text(leadership));
+            if (!output.isJson()) {
+                leadership.conflict().ifPresent(conflict -> output.line("conflict: " + Formats.conflict(conflict)));
+            }
             return leadership.leader().isPresent() ? ExitCode.OK : ExitCode.NOT_FOUND;
         }
     }
@@ -32,10 +35,6 @@ final class LeaderCommand implements Callable<Integer> {
                         .leader()
                         .map(node -> "node " + node.id() + " at " + Formats.address(node))
                         .orElse("no leader")
-                + term
-                + leadership
-                        .conflict()
-                        .map(conflict -> "\nconflict: " + Formats.conflict(conflict))
-                        .orElse("");
+                + term;
     }
 }

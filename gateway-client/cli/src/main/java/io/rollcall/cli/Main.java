@@ -1,6 +1,7 @@
 package io.rollcall.cli;
 
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +26,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "4:the credentials are invalid or were refused",
             "5:the node was not found, or there is no leader",
             "6:doctor found a problem",
-            "70:internal error"
+            "70:internal error",
+            "74:standard output cannot be written"
         },
         footerHeading = "%nEnvironment:%n",
         footer = {
@@ -57,7 +59,9 @@ public final class Main {
 
     /** Runs the command and exits the JVM. */
     public static void main(String... args) {
-        System.exit(run(commandLine(args), args));
+        // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
+        PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        System.exit(run(commandLine(args).setOut(out), args));
     }
 
     /**
@@ -70,10 +74,15 @@ public final class Main {
     }
 
     private static int run(CommandLine line, String... args) {
+        ErrorHandler errors = new ErrorHandler(args);
+        line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
-            return line.execute(args);
+            int exitCode = line.execute(args);
+            return line.getOut().checkError()
+                    ? errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED)
+                    : exitCode;
         } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
-            return ErrorHandler.fail(line, "internal error: " + e, ExitCode.INTERNAL_ERROR);
+            return errors.fail(line, "internal error: " + e, ExitCode.INTERNAL_ERROR);
         }
     }
 
@@ -98,10 +107,9 @@ public final class Main {
                     .exitCodeListHeading(help.exitCodeListHeading())
                     .exitCodeList(help.exitCodeList());
         }
-        ErrorHandler errorHandler = new ErrorHandler();
-        return line.setUsageHelpAutoWidth(true)
-                .registerConverter(Path.class, new PathConverter())
-                .setParameterExceptionHandler(errorHandler)
-                .setExecutionExceptionHandler(errorHandler);
+        // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
+        return line.setExpandAtFiles(false)
+                .setUsageHelpAutoWidth(true)
+                .registerConverter(Path.class, new PathConverter());
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.cli;
 
 import io.rollcall.client.Node;
+import io.rollcall.text.Printable;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -44,7 +45,7 @@ final class NodeFormat {
             if (value == null) {
                 return Optional.empty();
             }
-            matcher.appendReplacement(line, Matcher.quoteReplacement(value));
+            matcher.appendReplacement(line, Matcher.quoteReplacement(Printable.line(value)));
         }
         return Optional.of(matcher.appendTail(line).toString());
     }

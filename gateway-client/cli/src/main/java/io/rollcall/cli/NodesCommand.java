@@ -55,7 +55,7 @@ final class NodesCommand implements Callable<Integer> {
             if (nodeFormat == null) {
                 print(nodes, client.leader());
             } else {
-                nodes.forEach(node -> nodeFormat.line(node).ifPresent(output::line));
+                nodes.forEach(node -> nodeFormat.line(node).ifPresent(output::formatted));
             }
         }
         return ExitCode.OK;

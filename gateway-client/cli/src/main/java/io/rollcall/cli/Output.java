@@ -1,7 +1,6 @@
 package io.rollcall.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +10,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Prints a command's output as either human-readable text or JSON. In text, tables are limited to 80 columns. In JSON,
- * each object is on its own line.
+ * Prints a command's output as either human-readable text or JSON, with one object per line. Text can come from an
+ * untrusted server or from another node, so this class replaces control characters.
  */
 final class Output {
-    private static final int MAX_LINE_LENGTH = 80;
     private static final String COLUMN_GAP = "  ";
 
     @Spec(Spec.Target.MIXEE)
@@ -24,21 +22,38 @@ final class Output {
     @Option(names = "--json", description = "Prints JSON, one object per line.")
     private boolean isJson;
 
+    private volatile Runnable onWriteError = () -> {};
+
     boolean isJson() {
         return isJson;
     }
 
+    /**
+     * Sets the action that stops a long-running command when a write fails, for example because the reader of a pipe
+     * has exited. {@link Main} reports the failure.
+     */
+    void onWriteError(Runnable action) {
+        onWriteError = action;
+    }
+
     void line(String text) {
-        PrintWriter out = command.commandLine().getOut();
-        out.println(text);
-        out.flush();
+        write(Printable.line(text));
+    }
+
+    /** Prints a line from a user's template, which may contain tabs and line breaks. */
+    void formatted(String text) {
+        write(Printable.lines(text));
     }
 
     void json(Map<String, ?> object) {
-        try {
-            line(JsonMapper.builder().build().writeValueAsString(object));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write " + object.keySet() + " as JSON", e);
+        write(Json.line(object));
+    }
+
+    private void write(String text) {
+        PrintWriter out = command.commandLine().getOut();
+        out.println(text);
+        if (out.checkError()) { // This check also flushes the writer.
+            onWriteError.run();
         }
     }
 
@@ -51,7 +66,7 @@ final class Output {
         }
     }
 
-    /** Prints a table with a header row. Lines that are too long are truncated. */
+    /** Prints a table with a header row. */
     void table(List<String> header, List<List<String>> rows) {
         List<List<String>> all = new ArrayList<>();
         all.add(header);
@@ -69,12 +84,7 @@ final class Output {
                         .append(row.get(i))
                         .append(" ".repeat(widths[i] - row.get(i).length()));
             }
-            line(truncate(text.toString().stripTrailing()));
+            line(text.toString().stripTrailing());
         }
-    }
-
-    /** Truncates a line to 80 columns. */
-    static String truncate(String line) {
-        return line.length() <= MAX_LINE_LENGTH ? line : line.substring(0, MAX_LINE_LENGTH - 1) + "…";
     }
 }

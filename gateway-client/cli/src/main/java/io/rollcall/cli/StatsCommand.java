@@ -30,11 +30,11 @@ final class StatsCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static Map<String, Object> json(String namespace, Stats stats) {
+    static Map<String, Object> json(String namespace, Stats stats) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("namespace", namespace);
         json.put("total", stats.total());
-        json.put("active", stats.active());
+        json.put("active", Formats.activeCount(stats));
         json.put("suspected", stats.suspected());
         json.put("failed", stats.failed());
         json.put("leader", stats.leaderId());
@@ -49,10 +49,7 @@ final class StatsCommand implements Callable<Integer> {
         output.table(
                 List.of("namespace", namespace),
                 List.of(
-                        List.of(
-                                "nodes",
-                                stats.total() + " (" + stats.active() + " active, including " + stats.suspected()
-                                        + " suspected; " + stats.failed() + " failed)"),
+                        List.of("nodes", stats.total() + " (" + Formats.nodeCounts(stats) + ")"),
                         List.of("leader", stats.leaderId() == 0 ? "none" : "node " + stats.leaderId()),
                         List.of("term", Long.toString(stats.term())),
                         List.of("bootstrapped", stats.bootstrapped() ? "yes" : "no"),

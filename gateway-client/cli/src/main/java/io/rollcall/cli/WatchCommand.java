@@ -5,6 +5,7 @@ import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
+import io.rollcall.client.Revision;
 import io.rollcall.client.WatchListener;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -40,6 +41,7 @@ final class WatchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ShutdownLatch shutdown = new ShutdownLatch();
+        output.onWriteError(shutdown::stop);
         try (GatewayClient client = gateway.open()) {
             client.watch(new EventPrinter(shutdown));
             shutdown.await(client::close);
@@ -61,20 +63,15 @@ final class WatchCommand implements Callable<Integer> {
 
         @Override
         public void snapshot(ClusterView view) {
-            view.nodes().values().forEach(node -> print("node", "node", Formats.node(node), nodeText(node)));
+            view.nodes().values().forEach(this::printNode);
             view.leaderNode()
-                    .ifPresent(node -> print(
-                            "leader",
-                            "leader",
-                            node.id(),
-                            leaderText(node.id(), view.leader().term())));
+                    .ifPresent(node -> printLeader(node.id(), view.leader().term()));
+            Revision revision = view.revision();
+            Map<String, Object> json = event("snapshot");
+            json.putAll(Formats.revision(revision));
             print(
-                    "snapshot",
-                    "revision",
-                    view.revision().number(),
-                    view.nodes().size() + " nodes at revision "
-                            + view.revision().number() + ", epoch "
-                            + view.revision().epoch());
+                    json,
+                    view.nodes().size() + " nodes at revision " + revision.number() + ", epoch " + revision.epoch());
             if (changeCount >= count) {
                 shutdown.stop();
             }
@@ -95,38 +92,54 @@ final class WatchCommand implements Callable<Integer> {
 
         private void print(ClusterChange change) {
             if (change instanceof ClusterChange.NodeChanged it) {
-                print("node", "node", Formats.node(it.node()), nodeText(it.node()));
+                printNode(it.node());
             } else if (change instanceof ClusterChange.NodeRemoved it) {
-                print("removed", "node", it.nodeId(), "node " + it.nodeId() + " removed");
+                Map<String, Object> json = event("removed");
+                json.put("node", it.nodeId());
+                print(json, "node " + it.nodeId() + " removed");
             } else if (change instanceof ClusterChange.LeaderChanged it) {
-                int leader = it.leader().nodeId().orElse(0);
-                print("leader", "leader", leader, leaderText(leader, it.leader().term()));
+                printLeader(it.leader().nodeId().orElse(0), it.leader().term());
             } else if (change instanceof ClusterChange.BootstrapChanged it) {
-                long epoch = it.bootstrap().epoch();
-                print("bootstrap", "epoch", epoch, bootstrapText(it.bootstrap()));
+                Map<String, Object> json = event("bootstrap");
+                json.put("epoch", it.bootstrap().epoch());
+                json.put("node", it.bootstrap().nodeId().orElse(0));
+                json.put("confirmed", it.bootstrap().confirmed());
+                print(json, bootstrapText(it.bootstrap()));
             }
+        }
+
+        private void printNode(Node node) {
+            Map<String, Object> json = event("node");
+            json.put("node", Formats.node(node));
+            print(json, nodeText(node));
+        }
+
+        private void printLeader(int leader, long term) {
+            Map<String, Object> json = event("leader");
+            json.put("leader", leader);
+            json.put("term", term);
+            print(json, leaderText(leader, term));
         }
 
         @Override
         public void outage(GatewayException cause) {
-            print("outage", "cause", String.valueOf(cause.getMessage()), "gateway unavailable: " + cause.getMessage());
+            Map<String, Object> json = event("outage");
+            json.put("cause", String.valueOf(cause.getMessage()));
+            print(json, "gateway unavailable: " + cause.getMessage());
         }
 
         @Override
         public void recovered() {
-            print("recovered", "cause", "", "reconnected to the gateway");
+            print(event("recovered"), "reconnected to the gateway");
         }
 
-        private void print(String event, String field, Object value, String text) {
-            if (output.isJson()) {
-                Map<String, Object> json = new LinkedHashMap<>();
-                json.put("event", event);
-                json.put(field, value);
-                output.json(json);
-            } else {
-                output.line(Output.truncate(TIME_FORMAT.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text));
-            }
+        private void print(Map<String, Object> json, String text) {
+            output.print(json, TIME_FORMAT.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text);
         }
+    }
+
+    private static Map<String, Object> event(String name) {
+        return new LinkedHashMap<>(Map.of("event", name));
     }
 
     private static String nodeText(Node node) {

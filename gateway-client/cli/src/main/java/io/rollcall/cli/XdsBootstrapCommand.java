@@ -70,7 +70,7 @@ final class XdsBootstrapCommand implements Callable<Integer> {
     }
 
     private Map<String, String> files() {
-        NodeCredentials files = NodeCredentials.fromDirectory(gateway.directory());
+        NodeCredentials files = gateway.files();
         Map<String, String> config = new LinkedHashMap<>();
         config.put("certificate_file", absolute(files.certificate()));
         config.put("private_key_file", absolute(files.key()));

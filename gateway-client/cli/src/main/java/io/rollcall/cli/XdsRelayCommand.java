@@ -40,6 +40,7 @@ final class XdsRelayCommand implements Callable<Integer>, AdsRelay.Listener {
     @Override
     public Integer call() throws InterruptedException {
         ShutdownLatch shutdown = new ShutdownLatch();
+        output.onWriteError(shutdown::stop);
         try (GatewayClient client = gateway.open();
                 AdsRelay relay = listen(client)) {
             String listenAddress = address.port == null ? address.uri() : RelayAddress.LOOPBACK + ":" + relay.port();

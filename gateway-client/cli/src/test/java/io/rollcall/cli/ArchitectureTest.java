@@ -1,11 +1,14 @@
 package io.rollcall.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.PrintStream;
+import java.io.PrintWriter;
 
 /** Checks that the command line uses only the client's public API. Only the xDS relay may depend on gRPC directly. */
 @AnalyzeClasses(packages = "io.rollcall.cli", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -21,8 +24,20 @@ class ArchitectureTest {
                     "javax..",
                     "io.rollcall.client",
                     "io.rollcall.net",
+                    "io.rollcall.pem",
+                    "io.rollcall.text",
                     "io.rollcall.cli",
                     "picocli..",
                     "com.fasterxml.jackson..",
                     "org.jspecify..");
+
+    /** Output and ErrorHandler replace control characters. The other classes print no text from a server. */
+    @ArchTest
+    static final ArchRule commands_printOnlyThroughOutput = noClasses()
+            .that()
+            .doNotBelongToAnyOf(
+                    Output.class, ErrorHandler.class, Main.class, CompletionCommand.class, XdsBootstrapCommand.class)
+            .should()
+            .accessClassesThat()
+            .belongToAnyOf(PrintWriter.class, PrintStream.class);
 }

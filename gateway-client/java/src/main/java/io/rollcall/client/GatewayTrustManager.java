@@ -89,7 +89,13 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         try {
-            delegate.checkServerTrusted(chain, authType, engine);
+            String host = engine.getPeerHost();
+            if (host != null && UnderscoreNames.appliesTo(host)) {
+                delegate.checkServerTrusted(chain, authType); // Without the engine, the JDK validates only the chain.
+                UnderscoreNames.verify(host, chain[0]);
+            } else {
+                delegate.checkServerTrusted(chain, authType, engine);
+            }
         } catch (CertificateException e) {
             throw withDetails(chain, e);
         }

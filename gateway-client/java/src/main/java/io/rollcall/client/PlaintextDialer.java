@@ -4,7 +4,6 @@ import io.grpc.CallCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ final class PlaintextDialer implements Dialer {
             throw new IllegalArgumentException(
                     "cannot connect to " + target + " without TLS: only loopback addresses are allowed");
         }
-        return NettyChannelBuilder.forAddress(target.host(), target.port())
+        return LenientResolver.channelBuilder(target.host(), target.port())
                 .usePlaintext()
                 .maxInboundMessageSize(limits.maxMessageBytes())
                 .intercept(interceptors)

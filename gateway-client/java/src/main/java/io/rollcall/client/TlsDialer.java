@@ -123,7 +123,7 @@ final class TlsDialer implements Dialer {
 
     @Override
     public ManagedChannel dial(Target target) {
-        NettyChannelBuilder channel = NettyChannelBuilder.forAddress(target.host(), target.port())
+        NettyChannelBuilder channel = LenientResolver.channelBuilder(target.host(), target.port())
                 .sslContext(tls)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectTimeoutMillis())
                 .keepAliveTime(KEEPALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)

@@ -425,6 +425,41 @@ class CredentialsTest {
     }
 
     @Test
+    void gateway_withAnUnderscoreInItsName_isVerifiedLikeAnyOther() throws Exception {
+        gateway.close();
+        ca.issue("other-", "DNS:gateway_1,DNS:*.pods.example,DNS:*.example,email:gateway_3");
+        gateway = FakeGateway.startWith(tls("other-", builder -> {}));
+        for (String name : List.of("gateway_1", "GATEWAY_1.", "gateway_2.pods.example")) {
+            try (GatewayClient client = builder().serverName(name).build()) {
+                assertThat(client.stats().total()).isZero();
+            }
+        }
+        for (String name : List.of("gateway_2", "gateway_3", "a.gateway_2.pods.example", "gateway_2.example")) {
+            try (GatewayClient client = builder().serverName(name).build()) {
+                assertThatThrownBy(client::stats).hasMessageContaining("a certificate for a different name");
+            }
+        }
+        Path unrelatedCa = new TestCa(directory, "unrelated").certificate();
+        try (GatewayClient client = builder()
+                .credentials(NodeCredentials.fromDirectory(directory, unrelatedCa))
+                .serverName("gateway_1")
+                .build()) {
+            assertThatThrownBy(client::stats).hasMessageContaining("is not trusted");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gateway_1.invalid:8090", "gateway.invalid.1a:8090"})
+    void hostName_thatJavaNetUriRejects_isLookedUp(String target) {
+        try (GatewayClient client = GatewayClient.builder()
+                .target(target)
+                .credentials(NodeCredentials.fromDirectory(directory))
+                .build()) {
+            assertThatThrownBy(client::stats).hasMessage("gateway " + target + ": the host name cannot be resolved");
+        }
+    }
+
+    @Test
     void gateway_signedByAnotherCa_isNotTrusted() {
         TestCa unrelatedCa = new TestCa(directory, "unrelated");
         try (GatewayClient client = builder()

@@ -62,7 +62,7 @@ public final class DemoFleet implements Callable<Integer> {
     private @Nullable Long seed;
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new DemoFleet()).execute(arguments));
+        System.exit(new CommandLine(new DemoFleet()).setExpandAtFiles(false).execute(arguments));
     }
 
     @Override

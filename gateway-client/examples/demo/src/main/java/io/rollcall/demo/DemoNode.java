@@ -83,7 +83,7 @@ public final class DemoNode implements Callable<Integer> {
     private volatile String label = "";
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new DemoNode()).execute(arguments));
+        System.exit(new CommandLine(new DemoNode()).setExpandAtFiles(false).execute(arguments));
     }
 
     @Override

@@ -28,7 +28,8 @@ public final class Arguments {
      * @throws ConfigException if the command line is invalid
      */
     public static Optional<ConfigSource> parse(String[] arguments) {
-        CommandLine commandLine = new CommandLine(spec()).setOverwrittenOptionsAllowed(true);
+        CommandLine commandLine =
+                new CommandLine(spec()).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
         try {
             ParseResult parsed = commandLine.parseArgs(arguments);
             if (CommandLine.printHelpIfRequested(parsed)) {

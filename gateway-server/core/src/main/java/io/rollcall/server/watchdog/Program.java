@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
 public final class Program {
     private static final Logger log = LoggerFactory.getLogger(Program.class);
     private static final int MAX_CAUSE_DEPTH = 8;
+    /** EX_IOERR in sysexits.h. */
+    private static final int WRITE_FAILED = 74;
 
     private Program() {}
 
@@ -27,7 +29,7 @@ public final class Program {
     }
 
     /**
-     * Runs the body, and exits the process if the body throws.
+     * Runs the body, and exits the process if the body throws or standard output cannot be written.
      *
      * @param errorPrefix the prefix of the error message
      * @param exitCode the exit code to use if the body throws
@@ -39,6 +41,9 @@ public final class Program {
             OutOfMemory.exitIfOutOfMemory(e);
             log.debug("the program failed", e);
             exit(errorPrefix + describe(e), exitCode);
+        }
+        if (System.out.checkError()) {
+            exit("The operation succeeded, but its result cannot be written to standard output", WRITE_FAILED);
         }
     }
 

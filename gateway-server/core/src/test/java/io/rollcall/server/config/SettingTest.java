@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SettingTest {
     @Test
@@ -31,6 +34,14 @@ class SettingTest {
                 .hasMessageContaining("--prot: unknown option; did you mean '--port'?")
                 .hasMessageContaining("stray: unexpected argument")
                 .hasMessageNotContaining("a.pem");
+    }
+
+    @Test
+    void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile(@TempDir Path directory) throws IOException {
+        String argument = "@" + Files.writeString(directory.resolve("arguments"), "--port 1");
+
+        assertThatThrownBy(() -> Arguments.parse(new String[] {argument}))
+                .hasMessageContaining(argument + ": unexpected argument");
     }
 
     @Test

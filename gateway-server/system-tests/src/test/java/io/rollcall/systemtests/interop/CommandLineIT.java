@@ -3,27 +3,48 @@ package io.rollcall.systemtests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.rollcall.cli.Main;
+import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.devcerts.CertificateIssuer;
+import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.store.Backup;
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client CLI against a real gateway. The tests share the gateway but use different nodes and namespaces. */
 @ExtendWith(GrpcLogLevel.class)
@@ -35,6 +56,10 @@ class CommandLineIT {
     private static final int EXIT_CREDENTIALS = 4;
     private static final int EXIT_NOT_FOUND = 5;
     private static final int EXIT_PROBLEM_FOUND = 6;
+    private static final int EXIT_WRITE_FAILED = 74;
+
+    /** Runs a process whose standard output is open only for reading, so that every write fails. */
+    private static final List<String> WITHOUT_STDOUT = List.of("sh", "-c", "exec \"$@\" 1</dev/null", "sh");
 
     @TempDir
     private static Path dir;
@@ -44,7 +69,7 @@ class CommandLineIT {
     @BeforeAll
     static void start() throws Exception {
         gateway = GatewayBuilder.in(dir)
-                .nodes(Stream.of("alpha:1-5", "beta:1-2", "gamma:1-2", "delta:1-1")
+                .nodes(Stream.of("alpha:1-5", "beta:1-2", "gamma:1-2", "delta:1-1", "epsilon:1-1", "zeta:1-1")
                         .map(NodeRange::parse)
                         .toList())
                 .options(LongLeases.withHeartbeatInterval("500ms"))
@@ -71,8 +96,13 @@ class CommandLineIT {
         private final Thread thread;
 
         Command(String... arguments) {
-            PrintWriter outAndErr = new PrintWriter(output, true);
-            result = new FutureTask<>(() -> Main.run(outAndErr, outAndErr, arguments));
+            this(UnaryOperator.identity(), arguments);
+        }
+
+        /** @param stdout returns the command's standard output, given its standard error */
+        Command(UnaryOperator<PrintWriter> stdout, String... arguments) {
+            PrintWriter err = new PrintWriter(output, true);
+            result = new FutureTask<>(() -> Main.run(stdout.apply(err), err, arguments));
             thread = new Thread(result, "command " + arguments[0]);
             thread.start();
         }
@@ -100,12 +130,16 @@ class CommandLineIT {
     }
 
     private static Command command(Path credentials, String... arguments) {
+        return new Command(withGatewayOptions(credentials, arguments));
+    }
+
+    private static String[] withGatewayOptions(Path credentials, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--credentials", credentials.toString(), "--timeout", "60"));
         if (!all.contains("--target")) {
             all.addAll(List.of("--target", gateway.target()));
         }
-        return new Command(all.toArray(String[]::new));
+        return all.toArray(String[]::new);
     }
 
     private static List<String> run(int exitCode, Path credentials, String... arguments) throws Exception {
@@ -181,7 +215,7 @@ class CommandLineIT {
             assertThat(runForOutput(EXIT_REFUSED, node1, "report-leader", "1", "--term", "2"))
                     .startsWith("refused: ");
             assertThat(runForOutput(EXIT_OK, node1, "stats"))
-                    .contains("1 (1 active, including 0 suspected; 0 failed)", "leader          node 1");
+                    .contains("1 (1 active, 0 suspected, 0 failed)", "leader          node 1");
             assertThat(runForOutput(EXIT_PROBLEM_FOUND, node1, "doctor", "--register"))
                     .contains("FAIL  registration: node 1 is running");
 
@@ -290,6 +324,193 @@ class CommandLineIT {
         assertThat(runForOutput(EXIT_USAGE, valid, "nodes", "--tarbet", "x")).contains("--tarbet", "--help");
         assertThat(runForOutput(EXIT_USAGE, valid, "join", "--node-id", "5"))
                 .contains("--node-id is 5, but", "belongs to node 4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"stats", "watch", "join", "doctor", "xds relay --listen 0", "xds bootstrap", "nodes --help"})
+    void aCommand_whoseOutputCannotBeWritten_stopsAndFails(String line) throws Exception {
+        PrintWriter closed = new PrintWriter(new StringWriter());
+        closed.close();
+        try (Command command = new Command(err -> closed, withGatewayOptions(node("zeta", 1), line.split(" ")))) {
+            assertThat(command.awaitExit(EXIT_WRITE_FAILED))
+                    .singleElement()
+                    .asString()
+                    .contains("cannot write to standard output");
+        }
+    }
+
+    @Test
+    void theProcess_failsIfStandardOutputIsClosed() throws Exception {
+        try (ChildProcess process = packagedCommandLine(WITHOUT_STDOUT, List.of(), "--version")) {
+            assertThat(process.exitCode()).as("%s", process.lines()).isEqualTo(EXIT_WRITE_FAILED);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aGatewayTool_failsIfStandardOutputIsClosed(@TempDir Path testDir) throws Exception {
+        try (ChildProcess backup = ChildProcess.java(
+                WITHOUT_STDOUT,
+                System.getProperty("java.class.path"),
+                Backup.class.getName(),
+                List.of(
+                        gateway.dataDir().toString(),
+                        testDir.resolve("backup.db").toString()),
+                Map.of())) {
+            assertThat(backup.exitCode()).as("%s", backup.lines()).isEqualTo(EXIT_WRITE_FAILED);
+        }
+    }
+
+    private static ChildProcess packagedCommandLine(
+            List<String> wrapper, List<String> jvmOptions, String... arguments) {
+        return ChildProcess.java(
+                wrapper,
+                jvmOptions,
+                Checkout.classPath("gateway-client/cli", "rollcall-cli"),
+                Main.class.getName(),
+                List.of(arguments),
+                Map.of());
+    }
+
+    @Test
+    void longLines_areComplete_andWatchEventsHaveTheSameFactsInJson() throws Exception {
+        Path node = node("epsilon", 1);
+        String capabilities = "a".repeat(60) + "," + "b".repeat(60);
+        try (Command watch = command(node, "watch", "--json")) {
+            watch.awaitLine("{\"event\":\"snapshot\",\"revision\":");
+            try (Command join = command(node, "join", "--capability", capabilities)) {
+                join.awaitLine("staying registered");
+                run(EXIT_OK, node, "report-leader", "1", "--term", "3");
+
+                assertThat(runForOutput(EXIT_OK, node, "nodes")).endsWith(capabilities);
+                assertThat(runForOutput(EXIT_OK, node, "watch", "--count", "0")).contains(capabilities);
+                String leader = "{\"event\":\"leader\",\"leader\":1,\"term\":3}";
+                assertThat(run(EXIT_OK, node, "watch", "--count", "0", "--json"))
+                        .contains(leader);
+                watch.awaitLine(leader);
+                watch.awaitLine("{\"event\":\"bootstrap\",\"epoch\":1,\"node\":1,\"confirmed\":true}");
+            }
+        }
+    }
+
+    @Test
+    void errors_areJson_ifJsonWasRequested() throws Exception {
+        assertThat(runForOutput(EXIT_REFUSED, node("alpha", 4), "remove", "5", "--json"))
+                .startsWith("{\"error\":\"gateway ")
+                .endsWith("\"exit_code\":1,\"code\":\"PERMISSION_DENIED\",\"reason\":\"NOT_PERMITTED\"}");
+        assertThat(runForOutput(EXIT_USAGE, node("alpha", 4), "nodes", "--timeout=x", "--json"))
+                .matches("\\{\"error\":\".*--timeout.*\",\"exit_code\":2}");
+        assertThat(runForOutput(EXIT_CREDENTIALS, dir, "nodes", "--json")).startsWith("{\"error\":\"cannot read ");
+    }
+
+    @Test
+    void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile(@TempDir Path testDir) throws Exception {
+        Path file = Files.writeString(testDir.resolve("ops"), "planned --force");
+        try (Command join = command(node("zeta", 1), "join")) {
+            join.awaitLine("staying registered");
+
+            assertThat(runForOutput(EXIT_REFUSED, operator("zeta"), "reset-bootstrap", "--reason", "@" + file))
+                    .contains("NODES_RUNNING");
+        }
+    }
+
+    @Test
+    void credentialFiles_canBeNamedIndividually(@TempDir Path testDir) throws Exception {
+        Path node = node("alpha", 4);
+        String ca = gateway.certs().dir().resolve("gateway/ca.pem").toString();
+        List<String> arguments = new ArrayList<>(List.of("doctor", "--target", gateway.target(), "--timeout", "60"));
+        for (Map.Entry<String, String> option : Map.of(
+                        "--cert", "cert.pem", "--key", "key.pem", "--token-file", "token.jwt")
+                .entrySet()) {
+            Path renamed = Files.copy(node.resolve(option.getValue()), testDir.resolve("my-" + option.getValue()));
+            arguments.addAll(List.of(option.getKey(), renamed.toString()));
+        }
+        try (Command incomplete = new Command(arguments.toArray(String[]::new))) {
+            assertThat(incomplete.awaitExit(EXIT_USAGE))
+                    .singleElement()
+                    .asString()
+                    .contains("--cacert");
+        }
+        arguments.addAll(List.of("--cacert", ca));
+        try (Command complete = new Command(arguments.toArray(String[]::new))) {
+            assertThat(complete.awaitExit(EXIT_OK)).hasSize(7);
+        }
+
+        Path secret = Files.createDirectory(testDir.resolve("secret"));
+        Files.copy(node.resolve("cert.pem"), secret.resolve("tls.crt"));
+        Files.copy(node.resolve("key.pem"), secret.resolve("tls.key"));
+        Files.copy(Path.of(ca), secret.resolve("ca.crt"));
+        assertThat(run(
+                        EXIT_OK,
+                        secret,
+                        "doctor",
+                        "--token-file",
+                        node.resolve("token.jwt").toString()))
+                .hasSize(7);
+    }
+
+    @Test
+    void doctor_warnsAboutACertificateThatExpiresSoon_andSucceeds(@TempDir Path testDir) throws Exception {
+        Instant now = Instant.now();
+        DevNamespace alpha = gateway.certs().namespace("alpha");
+        Credential expiring =
+                alpha.issuer().certificate(alpha.nodeSpec(4).validity(now.minusSeconds(60), now.plusSeconds(7200)));
+        // The CA comes first, because the certificates may be in any order.
+        String caPem = Files.readString(gateway.certs().dir().resolve("alpha/ca.pem"));
+        Files.writeString(testDir.resolve("cert.pem"), caPem + expiring.certificatePem());
+        Files.writeString(testDir.resolve("key.pem"), expiring.keyPem());
+        Files.writeString(
+                testDir.resolve("token.jwt"),
+                alpha.tokens().token(alpha.tokens().specFor(expiring.certificate())));
+        Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), testDir.resolve("ca.pem"));
+
+        assertThat(run(EXIT_OK, testDir, "doctor")).anyMatch(line -> line.startsWith("WARN  certificate: "));
+        assertThat(runForOutput(EXIT_OK, testDir, "doctor", "--json"))
+                .contains("\"step\":\"certificate\",\"ok\":true,\"warning\":true");
+    }
+
+    @Test
+    void controlCharactersFromAServer_doNotReachTheTerminal() throws Exception {
+        Credential server = CertificateIssuer.selfSigned(
+                        CertificateSpec.authority("x\u001b[1m\u009b\u202e\nok    y"), Clock.systemUTC())
+                .certificate(CertificateSpec.server("CN=gateway"));
+        try (FakeGateway untrusted = serve(server)) {
+            Path node = node("alpha", 4);
+            String target = untrusted.target();
+            assertThat(runForOutput(EXIT_CREDENTIALS, node, "nodes", "--target", target))
+                    .contains(" x?[1m???ok    y'");
+            assertThat(runForOutput(EXIT_PROBLEM_FOUND, node, "doctor", "--target", target))
+                    .contains(" x?[1m???ok    y'");
+            assertThat(runForOutput(EXIT_CREDENTIALS, node, "nodes", "--target", target, "--json"))
+                    .contains(" x\\u001B[1m\\u009B\\u202E\\nok    y'");
+        }
+    }
+
+    /** Runs in its own process, because the JVM reads the name of its hosts file only once. */
+    @Test
+    @Tag("long")
+    void aHostNameWithAnUnderscore_isResolvedAndVerified(@TempDir Path testDir) throws Exception {
+        Path hosts = Files.writeString(testDir.resolve("hosts"), "127.0.0.1 rollcall_gateway_1\n");
+        Credential server = gateway.certs()
+                .serverIssuer()
+                .certificate(CertificateSpec.server("CN=gateway").withoutNames().host("rollcall_gateway_1"));
+        try (FakeGateway named = serve(server);
+                ChildProcess doctor = packagedCommandLine(
+                        List.of(),
+                        List.of("-Djdk.net.hosts.file=" + hosts),
+                        withGatewayOptions(
+                                node("alpha", 4), "doctor", "--target", "rollcall_gateway_1:" + named.port()))) {
+            assertThat(doctor.exitCode()).as("%s", doctor.lines()).isEqualTo(EXIT_OK);
+        }
+    }
+
+    private static FakeGateway serve(Credential server) throws SSLException {
+        return FakeGateway.startWith(NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .sslContext(GrpcSslContexts.configure(
+                                SslContextBuilder.forServer(server.key(), server.certificate()), SslProvider.OPENSSL)
+                        .build()));
     }
 
     private static Path copyOf(Path from, Path to) throws Exception {

@@ -1,0 +1,26 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.Map;
+
+/**
+ * Writes JSON as printable ASCII. Escapes preserve every value in any locale, and keep a server's control characters
+ * away from the terminal.
+ */
+final class Json {
+    private static final JsonMapper MAPPER =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+    private Json() {}
+
+    static String line(Map<String, ?> object) {
+        try {
+            // DEL is the only control character that Jackson does not escape.
+            return MAPPER.writeValueAsString(object).replace("\177", "\\u007F");
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot write " + object.keySet() + " as JSON", e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.rollcall.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.rollcall.cli.Diagnostics.Finding;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.testing.FakeGateway;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Tests {@code doctor --register} against a gateway that serves every method except the watch. */
+class DiagnosticsTest {
+    @Test
+    void aSnapshotThatTimesOut_failsTheCheck() {
+        Finding finding = checkRegistration(Duration.ofMillis(1), call -> {});
+
+        assertThat(finding.isOk()).isFalse();
+        assertThat(finding.message()).contains("the gateway sent no snapshot");
+    }
+
+    @Test
+    void aRefusedWatch_failsTheCheckWithTheGatewaysError() {
+        Finding finding =
+                checkRegistration(Duration.ofMinutes(1), call -> call.close(Status.RESOURCE_EXHAUSTED, new Metadata()));
+
+        assertThat(finding.isOk()).isFalse();
+        assertThat(finding.message()).contains("RESOURCE_EXHAUSTED");
+    }
+
+    private static Finding checkRegistration(Duration timeout, Consumer<ServerCall<?, ?>> onWatch) {
+        ServerInterceptor interceptor = new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                if (!"WatchNodes".equals(call.getMethodDescriptor().getBareMethodName())) {
+                    return next.startCall(call, headers);
+                }
+                onWatch.accept(call);
+                return new ServerCall.Listener<>() {};
+            }
+        };
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        NodeCredentials unused = NodeCredentials.fromDirectory(Path.of("unused"));
+        try (FakeGateway gateway = FakeGateway.startWith(
+                        NettyServerBuilder.forAddress(address).intercept(interceptor));
+                Diagnostics diagnostics = new Diagnostics(gateway.target(), unused, timeout, gateway.client(7))) {
+            List<Diagnostics.Step> steps = diagnostics.steps(true);
+            return steps.get(steps.size() - 1).check();
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.rollcall.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeStatus;
+import io.rollcall.client.Revision;
+import io.rollcall.client.Stats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FormatsTest {
+    @Test
+    void suspectedNodes_areNotCountedAsActive() {
+        Stats stats = new Stats(9, 5, 2, 4, 0, 0, true, Duration.ZERO, new Revision("registry", 0, 1, 1));
+
+        assertThat(Formats.nodeCounts(stats)).isEqualTo("3 active, 2 suspected, 4 failed");
+        assertThat(StatsCommand.json("alpha", stats)).containsEntry("active", 3);
+    }
+
+    @Test
+    void aNodesMetadata_cannotAddLinesOrColumnsToATemplate() {
+        Map<String, String> metadata = Map.of("zone", "a\n2\tb");
+        Node node = new Node(1, "10.0.0.1", 5000, List.of(), metadata, NodeStatus.ACTIVE, Instant.EPOCH, Instant.EPOCH);
+
+        assertThat(new NodeFormat("{node}\t{metadata.zone}").line(node)).contains("1\ta?2?b");
+    }
+
+    @Test
+    void json_isPrintableAscii() {
+        assertThat(Json.line(Map.of("zone", "ü\177"))).isEqualTo("{\"zone\":\"\\u00FC\\u007F\"}");
+    }
+}
