@@ -16,6 +16,8 @@ class FakeGateway(grpc.GenericRpcHandler):
         self.is_stalled = False
         self.ended = None
         """The reason that the next heartbeat reports for the end of its session, or None to acknowledge it."""
+        self.registration_failures = []
+        """The names of the status codes with which the next registrations fail, in order."""
         self.watch_messages = queue.SimpleQueue()
         self.requests = []
         self._refusal = None
@@ -64,6 +66,8 @@ class FakeGateway(grpc.GenericRpcHandler):
         self._admit(request, context)
         reply = getattr(pb, f"{name}Response")(epoch=2)
         if name == "RegisterNode":
+            if self.registration_failures:
+                context.abort(grpc.StatusCode[self.registration_failures.pop(0)], "failed by the fake gateway")
             reply.heartbeat_interval_ms, reply.node_timeout_ms = self.lease * 100, self.lease * 1000
         elif name == "Heartbeat":
             ended, self.ended = self.ended, None
@@ -73,8 +77,7 @@ class FakeGateway(grpc.GenericRpcHandler):
     def _watch(self, request, context):
         """Sends the queued messages, or an empty snapshot if there are none, and keeps the stream open."""
         completed = self._admit(request, context)
-        if self.watch_messages.empty():
-            yield pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True))
-        while not self.watch_messages.empty():
-            yield self.watch_messages.get()
+        # Empty the queue before sending. Otherwise, this stream could consume a message that is meant for the next one.
+        queued = [self.watch_messages.get() for _ in range(self.watch_messages.qsize())]
+        yield from queued or [pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True))]
         completed.wait()

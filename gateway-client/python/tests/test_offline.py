@@ -2,7 +2,6 @@
 
 import base64
 import os
-import pickle
 import shutil
 import subprocess
 import tempfile
@@ -54,11 +53,6 @@ class PreferenceTest(unittest.TestCase):
 
 
 class ErrorTest(unittest.TestCase):
-    def test_errors_survive_pickling(self):
-        for error in (GatewayError("refused", "UNAVAILABLE", "NOT_OWNER", 1.5, False), CredentialsError("no file")):
-            copy = pickle.loads(pickle.dumps(error))
-            self.assertEqual((type(error), str(error), vars(error)), (type(copy), str(copy), vars(copy)))
-
     def test_control_characters_from_a_server_are_escaped(self):
         error = GatewayError("CA 'Zürich\x1b[1m\r\n\x9b\u202e'", "UNAVAILABLE")
         self.assertEqual(r"CA 'Zürich\x1b[1m\r\n\x9b\u202e'", str(error))

@@ -172,15 +172,6 @@ class SessionTest(GatewayCase):
         (node,) = client.nodes()
         self.assertEqual((5000, ("raft",), {"round": "6"}), (node.port, node.capabilities, node.metadata))
 
-    def test_update_that_exceeds_the_metadata_quota_is_discarded(self):
-        client = self.client(1, self.shared().target)
-        session = client.register("10.0.0.1", 5000, metadata={"round": "6"})
-        refusal = GatewayError("quota exceeded", "RESOURCE_EXHAUSTED", "TOO_MUCH_METADATA")
-        with mock.patch.object(session, "_register", side_effect=refusal), self.assertRaises(GatewayError):
-            session.update(metadata={"round": "7"})
-        session.update()
-        self.assertEqual({"round": "6"}, client.nodes()[0].metadata)
-
     def test_invalid_update_during_an_outage_does_not_prevent_the_next_registration(self):
         gateway = self.shared()
         relay = self.relay(gateway)

@@ -3,16 +3,21 @@
 import asyncio
 import contextlib
 import functools
+import pickle
 import socket
+import subprocess
+import tempfile
 import threading
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from fake_gateway import FakeGateway
-from harness import ROOT, TIMEOUT, await_heartbeats, eventually, untrusted_files
-from rollcall import ClusterWatch, GatewayClient, GatewayError, NodeSession, SessionListener
+from harness import ROOT, TIMEOUT, await_heartbeats, eventually, needs, untrusted_files
+from rollcall import ClusterWatch, Credentials, GatewayClient, GatewayError, NodeSession, SessionListener, SessionState
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
+from rollcall.v1 import refusal_pb2
 
 THROWN = {"exception": RuntimeError, "undeclared": asyncio.CancelledError, "fatal": SystemExit}
 
@@ -137,15 +142,64 @@ class SharedCasesTest(unittest.TestCase):
         self.client(gateway.target).reset_bootstrap("test")
         self.assertEqual(pb.ResetBootstrapRequest(reason="test", epoch=2), gateway.requests[-1])
 
+    @cases("failed-updates")
+    def test_session_whose_update_failed_registers_again(self, update_refusal, registration_refusal, details):
+        gateway = self.gateway()
+        session = _register_without_thread(self.client(gateway.target))
+        session._state = SessionState.REJOINING
+        _refuse(gateway, *update_refusal.split())
+        self.assertRaises(GatewayError, session.update, ("10.0.0.1", 9000))
+        if registration_refusal:
+            _refuse(gateway, *registration_refusal.split())
+            session._step()
+        gateway.recover()
+        session._step()
+        self.assertIs(SessionState.REGISTERED, session.state)
+        self.assertEqual({"old": 5000, "new": 9000}[details], gateway.requests[-1].port)
+
+    @cases("lost-first-replies")
+    def test_first_registration_whose_session_ends_before_the_retry(self, event, outcome):
+        gateway = self.gateway()
+        gateway.registration_failures = ["ABORTED", "FAILED_PRECONDITION"]
+        gateway.ended = pb.SessionEnd.Value(event.upper())
+        try:
+            result = self.client(gateway.target).register("10.0.0.1", 5000, timeout=TIMEOUT).state.value
+        except GatewayError as e:
+            result = e.code
+        self.assertEqual(outcome, result)
+        self.assertEqual(2 if outcome == "registered" else 1, len({sent.incarnation for sent in gateway.requests}))
+
+    @cases("serialized-errors")
+    def test_error_survives_pickling(self, code, reason, seconds):
+        gateway = self.gateway()
+        _refuse(gateway, code, reason, seconds)
+        with self.assertRaises(GatewayError) as raised:
+            self.client(gateway.target).stats()
+        copy = pickle.loads(pickle.dumps(raised.exception))
+        self.assertEqual((code, reason, float(seconds)), (copy.code, copy.reason, copy.retry_after))
+        self.assertEqual((str(raised.exception), vars(raised.exception)), (str(copy), vars(copy)))
+
+    @needs("openssl", "openssl")
+    def test_gateway_with_an_underscore_in_its_name_is_verified(self):
+        certs = Path(self.resources.enter_context(tempfile.TemporaryDirectory()))
+        (certs / "gateway").mkdir()
+        command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=gateway"
+        command += " -addext subjectAltName=DNS:gateway_1 -keyout key.pem -out cert.pem"
+        subprocess.run(command.split(), cwd=certs / "gateway", check=True, capture_output=True)
+        gateway = self.resources.enter_context(contextlib.closing(FakeGateway(mock.Mock(certs=certs))))
+        files = Credentials.from_directory(self.files.node(1), certs / "gateway" / "cert.pem")
+        with GatewayClient(gateway.target, files, "gateway_1", TIMEOUT) as client:
+            self.assertEqual([], client.nodes())
+        with GatewayClient(gateway.target, files, "gateway_2", TIMEOUT) as client:
+            self.assertRaisesRegex(GatewayError, "not valid for the name gateway_2", client.nodes)
+
     @cases("retry-delays")
     def test_refusal_is_retried_within_the_range(self, caller, lease, code, requested, minimum, maximum):
         gateway = self.gateway()
         gateway.lease = int(lease)
         client = self.client(gateway.target)
         if caller == "session":
-            with mock.patch.object(NodeSession, "_run"):  # The test runs the session's next step itself.
-                session = client.register("10.0.0.1", 5000)
-                session._thread.join()
+            session = _register_without_thread(client)
             gateway.refuse(code, requested)
             with mock.patch.object(session, "_schedule") as wait, mock.patch.object(session, "_call_timeout") as limit:
                 limit.return_value = TIMEOUT
@@ -183,6 +237,21 @@ class SharedCasesTest(unittest.TestCase):
         view = next(change.view for change in self.client(gateway.target).watch() if change.kind == "node")
         self.assertEqual(f"[{live}]", str(sorted(view.nodes)))
         self.assertEqual(f"[{every}]", str(sorted(view.all_nodes)))
+
+
+def _register_without_thread(client):
+    """Returns a session whose steps the test runs itself."""
+    with mock.patch.object(NodeSession, "_run"):
+        session = client.register("10.0.0.1", 5000)
+        session._thread.join()
+    return session
+
+
+def _refuse(gateway, code, reason, retry_after=None):
+    status = refusal_pb2.Status()
+    info = refusal_pb2.ErrorInfo(reason=reason).SerializeToString()
+    status.details.add(type_url="type.googleapis.com/google.rpc.ErrorInfo", value=info)
+    gateway.refuse(code, retry_after, status.SerializeToString())
 
 
 def _node(id_and_status):

@@ -3,6 +3,7 @@ package io.rollcall.client;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.rollcall.tls.HostNames;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -76,7 +77,9 @@ record ConnectionFault(String message, boolean isTransient) {
                     + "; renew the gateway's certificate, or check this machine's clock");
         }
         String text = String.valueOf(cause.getMessage());
-        if (text.startsWith("No subject alternative") || text.startsWith("No name matching")) {
+        if (text.startsWith("No subject alternative")
+                || text.startsWith("No name matching")
+                || text.startsWith(HostNames.MISMATCH)) {
             return permanent(gateway + " presented a certificate for a different name: " + firstLine(cause)
                     + " (connect to a name in the certificate, or set the client's serverName)");
         }

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.tls.HostNames;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -90,9 +91,10 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
             throws CertificateException {
         try {
             String host = engine.getPeerHost();
-            if (host != null && UnderscoreNames.appliesTo(host)) {
-                delegate.checkServerTrusted(chain, authType); // Without the engine, the JDK validates only the chain.
-                UnderscoreNames.verify(host, chain[0]);
+            if (host != null && host.contains("_")) {
+                // The JDK refuses every certificate for such a name. Without the engine, it validates only the chain.
+                delegate.checkServerTrusted(chain, authType);
+                HostNames.verify(host, chain[0]);
             } else {
                 delegate.checkServerTrusted(chain, authType, engine);
             }

@@ -134,7 +134,7 @@ final class TlsDialer implements Dialer {
         if (serverName != null) {
             channel.overrideAuthority(serverName);
         } else if (target.isResolved()) {
-            channel.overrideAuthority(target.address().toString());
+            channel.overrideAuthority(LenientResolver.authority(target.address()));
         }
         return channel.build();
     }

@@ -32,6 +32,7 @@ class ArchitectureTest {
                     "org.jspecify..",
                     "io.rollcall.net..",
                     "io.rollcall.pem..",
+                    "io.rollcall.tls..",
                     "io.rollcall.v1..",
                     "io.rollcall.client..");
 

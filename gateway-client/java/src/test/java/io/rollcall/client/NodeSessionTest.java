@@ -3,15 +3,9 @@ package io.rollcall.client;
 import static io.rollcall.client.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Status;
 import io.rollcall.client.testing.FakeGateway;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,8 +15,6 @@ import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a session against a fake gateway on a real socket, with a manually advanced clock. */
 class NodeSessionTest {
@@ -272,82 +264,6 @@ class NodeSessionTest {
         assertThat(client.nodes().find(7)).map(Node::port).contains(9000);
         session.close();
         assertThatThrownBy(() -> session.update(moved)).isInstanceOf(IllegalStateException.class);
-    }
-
-    @Test
-    void update_thatExceedsTheMetadataQuota_isDiscarded() {
-        NodeSession session = register();
-        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "TOO_MUCH_METADATA");
-        assertThatThrownBy(() -> session.update(NodeDescription.of("10.0.0.9", 9000)))
-                .isInstanceOf(GatewayException.class);
-        gateway.recover();
-        gateway.expire(7);
-
-        scheduler.runNext();
-
-        assertThat(client.nodes().find(7)).map(Node::port).contains(5000);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"INVALID_ARGUMENT, BAD_FIELD, 5000", "RESOURCE_EXHAUSTED, RATE_EXCEEDED, 9000"})
-    void update_duringAnOutage_isDiscardedOnlyIfTheGatewayLaterRefusesItsDetails(
-            Status.Code code, String reason, int port) {
-        NodeSession session = register();
-        gateway.loseState();
-        loseTheReplyToTheNextRegistration();
-        gateway.fail();
-        assertThatThrownBy(() -> session.update(NodeDescription.of("10.0.0.9", 9000)))
-                .isInstanceOf(GatewayException.class);
-        gateway.refuse(code, reason);
-        scheduler.runNext();
-        gateway.recover();
-
-        while (session.state() != SessionState.REGISTERED) {
-            scheduler.runNext();
-        }
-
-        assertThat(client.nodes().find(7)).map(Node::port).contains(port);
-    }
-
-    @Test
-    void failure_survivesSerialization() throws IOException, ClassNotFoundException {
-        gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", Duration.ofSeconds(2));
-        GatewayException failure = assertThrows(GatewayException.class, client::nodes);
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
-            out.writeObject(failure);
-        }
-
-        GatewayException copy =
-                (GatewayException) new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
-
-        assertThat(copy).hasMessage(failure.getMessage());
-        assertThat(copy.getStackTrace()).isEqualTo(failure.getStackTrace());
-        assertThat(copy.code()).isEqualTo("RESOURCE_EXHAUSTED");
-        assertThat(copy.reason()).contains("RATE_EXCEEDED");
-        assertThat(copy.retryAfter()).contains(Duration.ofSeconds(2));
-        assertThat(copy.isTransient()).isTrue();
-    }
-
-    @Test
-    void firstRegistration_whoseSessionExpiresBeforeTheRetry_usesANewIncarnation() {
-        gateway.loseRegistrationReplies(1);
-        scheduler.whileSleeping(() -> gateway.expire(7));
-
-        NodeSession session = register();
-
-        assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(session.registration().incarnation())
-                .isNotEqualTo(gateway.incarnations(7).get(0));
-    }
-
-    @Test
-    void firstRegistration_whoseNodeIsRemovedBeforeTheRetry_fails() {
-        gateway.loseRegistrationReplies(1);
-        scheduler.whileSleeping(() -> gateway.remove(7));
-
-        assertThatThrownBy(this::register).hasMessageContaining("FAILED_PRECONDITION");
-        assertThat(gateway.isRegistered(7)).isFalse();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import static io.rollcall.client.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.CallOptions;
@@ -21,7 +22,11 @@ import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;
 import io.rollcall.v1.WatchNodesResponse;
 import io.rollcall.v1.WatchSnapshot;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -35,8 +40,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -331,6 +338,78 @@ class SharedCasesTest {
                         .setReason("test")
                         .setEpoch(2)
                         .build());
+    }
+
+    @ParameterizedTest
+    @SharedCases("failed-updates")
+    void session_whoseUpdateFailed_registersAgain(String updateRefusal, String registrationRefusal, String details) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        GatewayClient client = closeLater(gateway.client(7));
+        NodeSession session = register(client, new SessionListener() {});
+        gateway.expire(7);
+        gateway.loseRegistrationReplies(1);
+        scheduler.runNext();
+        assertThat(session.state()).isEqualTo(SessionState.REJOINING);
+
+        refuse(gateway, updateRefusal);
+        assertThatThrownBy(() -> session.update(NodeDescription.of("10.0.0.7", 9000)))
+                .isInstanceOf(GatewayException.class);
+        if (registrationRefusal != null) {
+            refuse(gateway, registrationRefusal);
+            scheduler.runNext();
+        }
+        gateway.recover();
+        while (session.state() != SessionState.REGISTERED) {
+            scheduler.runNext();
+        }
+
+        assertThat(client.nodes().find(7)).map(Node::port).contains(details.equals("old") ? 5000 : 9000);
+    }
+
+    private static void refuse(FakeGateway gateway, String codeAndReason) {
+        String[] parts = codeAndReason.split(" ", 2);
+        gateway.refuse(Status.Code.valueOf(parts[0]), parts[1]);
+    }
+
+    @ParameterizedTest
+    @SharedCases("lost-first-replies")
+    void firstRegistration_whoseSessionEndsBeforeTheRetry(String event, String outcome) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        GatewayClient client = closeLater(gateway.client(7));
+        gateway.loseRegistrationReplies(1);
+        Map<String, IntConsumer> events =
+                Map.of("expired", gateway::expire, "replaced", gateway::replace, "removed", gateway::remove);
+        scheduler.whileSleeping(() -> events.get(event).accept(7));
+
+        GatewayException refusal = catchThrowableOfType(
+                GatewayException.class,
+                () -> client.register(
+                        NODE, new SessionListener() {}, Duration.ofSeconds(30), scheduler, new Random(1)));
+
+        assertThat(refusal == null ? "registered" : refusal.code()).isEqualTo(outcome);
+        assertThat(Set.copyOf(gateway.incarnations(7))).hasSize(refusal == null ? 2 : 1);
+    }
+
+    @ParameterizedTest
+    @SharedCases("serialized-errors")
+    void error_survivesSerialization(Status.Code code, String reason, long seconds) throws Exception {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        gateway.refuse(code, reason, Duration.ofSeconds(seconds));
+        GatewayException error = catchThrowableOfType(GatewayException.class, closeLater(gateway.client(7))::nodes);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+            out.writeObject(error);
+        }
+
+        GatewayException copy =
+                (GatewayException) new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
+
+        assertThat(copy).hasMessage(error.getMessage());
+        assertThat(copy.getStackTrace()).isEqualTo(error.getStackTrace());
+        assertThat(copy.code()).isEqualTo(code.name());
+        assertThat(copy.reason()).contains(reason);
+        assertThat(copy.retryAfter()).contains(Duration.ofSeconds(seconds));
+        assertThat(copy.isTransient()).isEqualTo(error.isTransient());
     }
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-/** Configures which TLS servers are trusted, using only the JDK. Shared by the gateway and the console. */
+/** Configures which TLS servers are trusted, using only the JDK. Shared by the gateway, console and client. */
 @NullMarked
 package io.rollcall.tls;
 

@@ -35,7 +35,7 @@ public final class EtcdTransport {
         try {
             X509TrustManager trust = ServerTrust.trustManager(PemFile.certificates("etcd-ca", ca.get()));
             tls.trustManager(
-                    HostChannels.isStandardName(member) ? trust : new ExactNameTrustManager(trust, member.host()));
+                    HostChannels.isStandardName(member) ? trust : new LenientNameTrustManager(trust, member.host()));
             return HostChannels.builder(member).sslContext(tls.build());
         } catch (GeneralSecurityException | SSLException e) {
             throw new IllegalArgumentException(

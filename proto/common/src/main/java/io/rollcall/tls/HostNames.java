@@ -1,4 +1,4 @@
-package io.rollcall.client;
+package io.rollcall.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -6,26 +6,25 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Verifies a host name that contains an underscore against a certificate. The JDK refuses such a name even if the
- * certificate lists it, whereas OpenSSL, Go and the Python client accept it. The rules are those of RFC 9525 §6.3.
+ * Verifies a host name against a server's certificate, following RFC 9525 §6.3. Use this class only for names that the
+ * JDK refuses even if the certificate lists them, such as names with underscores.
  */
-final class UnderscoreNames {
-    private static final Integer DNS_NAME = 2;
+public final class HostNames {
+    /** The start of the error message for a name that does not match. */
+    public static final String MISMATCH = "the server's certificate is not valid for the host name ";
 
-    private UnderscoreNames() {}
+    private static final Integer DNS_NAME = 2; // The GeneralName tag, RFC 5280 §4.2.1.6
 
-    static boolean appliesTo(String host) {
-        return host.contains("_") && !host.contains(":");
-    }
+    private HostNames() {}
 
     /** @throws CertificateException if no DNS name in the certificate matches the host */
-    static void verify(String host, X509Certificate certificate) throws CertificateException {
+    public static void verify(String host, X509Certificate certificate) throws CertificateException {
         String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
         if (alternatives == null
                 || alternatives.stream()
                         .noneMatch(it -> DNS_NAME.equals(it.get(0)) && matches(name, String.valueOf(it.get(1))))) {
-            throw new CertificateException("No subject alternative DNS name matching " + host + " found.");
+            throw new CertificateException(MISMATCH + host);
         }
     }
 
