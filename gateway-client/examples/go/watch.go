@@ -98,8 +98,7 @@ func applyMessage(message *pb.WatchNodesResponse, view *View, snapshot map[int32
 	return nil
 }
 
-// putNode stores a live node, or deletes a failed one. The gateway keeps listing a node for a while after its lease
-// expires.
+// putNode stores a live node, or deletes a failed one. The gateway still lists a node after its lease has expired.
 func putNode(nodes map[int32]*pb.NodeInfo, node *pb.NodeInfo) {
 	if node.Status == "failed" {
 		delete(nodes, node.NodeId)

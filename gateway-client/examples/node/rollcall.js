@@ -214,7 +214,7 @@ function isReset(known, reply) {
   return reply.registryId === known.registryId && BigInt(reply.epoch) > BigInt(known.epoch);
 }
 
-/** Stores a live node, or deletes a failed one. The gateway keeps listing a node for a while after its lease expires. */
+/** Stores a live node, or deletes a failed one. The gateway still lists a node after its lease has expired. */
 function putNode(nodes, node) {
   if (node.status === 'failed') {
     nodes.delete(node.nodeId);

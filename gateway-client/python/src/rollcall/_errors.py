@@ -91,6 +91,6 @@ def _reason(error: grpc.RpcError) -> Optional[str]:
         for detail in refusal_pb2.Status.FromString(details).details:
             if detail.type_url.endswith("/google.rpc.ErrorInfo"):
                 return refusal_pb2.ErrorInfo.FromString(detail.value).reason or None
-    except (DecodeError, ValueError):  # The details are malformed. The status code and message still describe the error.
+    except (DecodeError, ValueError):  # Ignore malformed details. The code and message suffice.
         return None
     return None
