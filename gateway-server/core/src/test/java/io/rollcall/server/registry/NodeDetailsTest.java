@@ -68,4 +68,12 @@ class NodeDetailsTest {
         assertThat(new NodeDetails("10.0.0.1", 5000, List.of(), large).metadata())
                 .isNotSameAs(new NodeDetails("10.0.0.1", 5000, List.of(), large).metadata());
     }
+
+    /** The stores load nodes through this constructor, and earlier versions registered such hosts. */
+    @Test
+    void aHostThatRegistrationRefuses_canStillBeLoaded() {
+        for (String host : List.of("0.0.0.0", "::", "10.0.0.256")) {
+            assertThat(new NodeDetails(host, 5000, List.of(), Map.of()).host()).isEqualTo(host);
+        }
+    }
 }
