@@ -10,6 +10,8 @@
     </encoder>
   </appender>
   <logger name="io.rollcall" level="INFO"/>
+  <!-- Jetty logs a warning for every malformed Host header, so any client could flood the log. -->
+  <logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>
