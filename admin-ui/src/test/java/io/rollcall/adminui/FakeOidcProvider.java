@@ -171,7 +171,8 @@ public final class FakeOidcProvider implements AutoCloseable {
         Map<String, List<String>> tokenRequest =
                 URLUtils.parseParameters(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
         if (!hasClientCredentials(exchange, tokenRequest)) {
-            sendJson(exchange, 400, "{\"error\": \"invalid_client\"}");
+            int status = exchange.getRequestHeaders().containsKey("Authorization") ? 401 : 400; // RFC 6749 §5.2
+            sendJson(exchange, status, "{\"error\": \"invalid_client\"}");
             return;
         }
         Map<String, List<String>> authorizationRequest =

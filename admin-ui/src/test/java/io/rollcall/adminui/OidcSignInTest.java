@@ -253,7 +253,12 @@ class OidcSignInTest {
                 .as("only the first sign-in tries both methods")
                 .filteredOn("/token"::equals)
                 .hasSize(3);
+        provider.expectsSecretInBody = false;
+        assertThat(signInStatus(anna))
+                .as("after the client's registration has changed")
+                .isEqualTo(200);
 
+        provider.expectsSecretInBody = true;
         provider.advertisedMethods = "\"client_secret_post\"";
         provider.requests.clear();
         fixture.close();
