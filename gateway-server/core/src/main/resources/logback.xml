@@ -10,8 +10,9 @@
     </encoder>
   </appender>
   <logger name="io.rollcall" level="INFO"/>
-  <!-- Jetty logs a warning for every malformed Host header, so any client could flood the log. -->
+  <!-- These classes log a warning for each malformed Host header, so any client could flood the log. -->
   <logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
+  <logger name="org.eclipse.jetty.http.HttpParser" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

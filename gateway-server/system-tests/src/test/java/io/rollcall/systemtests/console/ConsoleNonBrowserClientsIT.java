@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -15,10 +16,13 @@ import io.rollcall.systemtests.harness.RawHttp2;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.WatchNodesRequest;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -100,6 +104,28 @@ class ConsoleNonBrowserClientsIT {
                     .contains(
                             "grpc-message: this is the web console's port; nodes must connect to " + gateway.target());
         }
+    }
+
+    /** Nothing limits the rate of such requests, so logging them would let any client flood the log. */
+    @Test
+    void requestsRejectedByJetty_areNotLogged() throws Exception {
+        SSLSocketFactory sockets = ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"))
+                .getSocketFactory();
+        int linesBefore = gateway.log().size();
+        for (String headers :
+                List.of("Host: a%zz", "Host: a:port", "Host: a\r\nHost: b", "Host: a\r\nX: " + "x".repeat(9_000))) {
+            try (Socket socket = sockets.createSocket(
+                    "localhost", URI.create(gateway.consoleUrl()).getPort())) {
+                socket.setSoTimeout(Math.toIntExact(JvmSetup.TIMEOUT.toMillis()));
+                socket.getOutputStream()
+                        .write(("GET /signin HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                assertThat(socket.getInputStream().readNBytes(10))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("HTTP/1.1 4");
+            }
+        }
+        assertThat(gateway.log().stream().skip(linesBefore))
+                .noneMatch(line -> line.matches("(?s).* (HostPort|HttpParser) .*"));
     }
 
     /** Verifies that malformed requests do not get Jetty's default error page, which lacks the security headers. */
