@@ -42,6 +42,9 @@ public interface ConsoleAudit {
      * @param details a description of what the action changes; may be empty
      */
     record UserAction(String name, String namespace, String details) {
+        /** A change of the user's own password. */
+        public static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
+
         /** Creates a gateway-wide action, which does not belong to any namespace. */
         public UserAction(String name, String details) {
             this(name, "", details);

@@ -23,7 +23,6 @@ import java.util.Optional;
 public final class AccountPage {
 
     static final String PATH = "/account";
-    static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
 
     private final Accounts accounts;
     private final Sessions sessions;
@@ -64,7 +63,7 @@ public final class AccountPage {
         Account changed = actions.execute(
                 ctx,
                 session.user(),
-                CHANGE_PASSWORD,
+                UserAction.CHANGE_PASSWORD,
                 () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
         sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
@@ -81,13 +80,19 @@ public final class AccountPage {
         Optional<Duration> wait = failures.attempt(session.id());
         if (wait.isPresent()) {
             audit.actionRefused(
-                    session.user(), ctx.req().getRemoteAddr(), CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
+                    session.user(),
+                    ctx.req().getRemoteAddr(),
+                    UserAction.CHANGE_PASSWORD,
+                    RefusalReason.TOO_MANY_ATTEMPTS);
             return Optional.of("Too many wrong passwords. Try again in " + Formats.duration(wait.get()) + ".");
         }
         String current = Objects.requireNonNullElse(ctx.formParam("password"), "");
         if (accounts.verify(session.user(), current, true).isEmpty()) {
             audit.actionRefused(
-                    session.user(), ctx.req().getRemoteAddr(), CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
+                    session.user(),
+                    ctx.req().getRemoteAddr(),
+                    UserAction.CHANGE_PASSWORD,
+                    RefusalReason.WRONG_PASSWORD);
             return Optional.of("The current password is wrong.");
         }
         failures.refund(session.id(), 1);

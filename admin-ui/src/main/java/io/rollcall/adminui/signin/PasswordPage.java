@@ -3,6 +3,7 @@ package io.rollcall.adminui.signin;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.page.AuditedActions;
@@ -61,7 +62,7 @@ public final class PasswordPage {
         Account changed = actions.execute(
                 ctx,
                 session.user(),
-                AccountPage.CHANGE_PASSWORD,
+                UserAction.CHANGE_PASSWORD,
                 () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
         sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
         ctx.redirect(next, HttpStatus.SEE_OTHER);

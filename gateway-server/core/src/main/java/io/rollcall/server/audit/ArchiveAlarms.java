@@ -6,9 +6,9 @@ import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.alarm.OpenFilesAlarm;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveAlarms {
     private final Alarms alarms;
     private final ArchiveFiles archiveFiles;
-    private Set<String> overShare = Set.of();
+    private Set<Subject> overShare = Set.of();
 
     ArchiveAlarms(Alarms alarms, ArchiveFiles archiveFiles) {
         this.alarms = alarms;
@@ -42,14 +42,13 @@ final class ArchiveAlarms {
                             + " for the caller that generates the most events;"
                             + " to keep the old lines, back up that directory");
         }
-        Set<String> recovered = new HashSet<>(overShare);
-        archives.forEach(recovered::remove);
-        recovered.forEach(archive -> alarms.clear(subject(archive)));
-        overShare = Set.copyOf(archives);
+        Set<Subject> current = archives.stream().map(ArchiveAlarms::subject).collect(Collectors.toSet());
+        overShare.stream().filter(subject -> !current.contains(subject)).forEach(alarms::clear);
+        overShare = current;
     }
 
     private static Subject subject(String archive) {
-        return archive.equals(ArchiveFiles.GATEWAY)
+        return archive.equals(ArchiveFiles.GATEWAY) || archive.equals(ArchiveFiles.ACCOUNTS)
                 ? Subject.of(AlarmType.AUDIT_SHARE)
                 : Subject.of(AlarmType.AUDIT_SHARE, new NamespaceName(archive));
     }

@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  *   audit/kept/alpha/000001.jsonl.gz     alpha's lines from file 1
  *   audit/kept/alpha/000003.jsonl.gz     alpha's lines from file 3 (file 2 had none)
  *   audit/kept/gateway/000001.jsonl.gz   lines without a namespace
+ *   audit/kept/_accounts/000001.jsonl.gz changes to accounts and API tokens
  *   audit/kept/beta/emptied              marker: beta's lines were all deleted; records where its hash chain ends
  * </pre>
  *
@@ -40,8 +41,14 @@ final class ArchiveFiles {
     /** The name of the archive for log lines that belong to no namespace. No namespace may have this name. */
     static final String GATEWAY = "gateway";
 
+    /**
+     * The name of the archive for administrators' changes to accounts and API tokens. It has its own share of the disk
+     * budget, so that no tenant and no unauthenticated client can displace these lines. No namespace has such a name.
+     */
+    static final String ACCOUNTS = "_accounts";
+
     private static final Pattern NAME = Pattern.compile("(\\d{6,12})\\.jsonl(?:\\.gz)?");
-    private static final Pattern ARCHIVE_NAME = Pattern.compile("[a-z0-9-]{1,63}");
+    private static final Pattern ARCHIVE_NAME = Pattern.compile("[a-z0-9-]{1,63}|" + ACCOUNTS);
     private static final String EMPTIED = "emptied";
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -7,16 +7,14 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Records console sign-ins and console actions in the audit log. */
 final class ConsoleActionAudit implements ConsoleAudit {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
-    /**
-     * The budget for each type of event that a signed-in user can repeat at will. It is small, because gateway-wide
-     * events share their disk space with the records of account changes.
-     */
+    /** The budget for each type of event that a signed-in user can repeat at will. */
     private static final AuditRateLimiter.Budget USER_BUDGET =
             new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
 
@@ -65,6 +63,17 @@ final class ConsoleActionAudit implements ConsoleAudit {
                 || limiter.tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), caller(user), budget)) {
             trail.enqueue(event(user, address, action).refused(reason.name()));
         }
+    }
+
+    /**
+     * Returns whether a line without a namespace records an administrator's change to an account or an API token, or
+     * the failure of such a change. Every user can change their own password, so that action does not count.
+     */
+    static boolean isAccountChange(Map<String, String> fields) {
+        return Kind.CONSOLE_ACTION.logName().equals(fields.get("event"))
+                && ("accepted".equals(fields.get("outcome"))
+                        || RefusalReason.FAILED.name().equals(fields.get("reason")))
+                && !UserAction.CHANGE_PASSWORD.name().equals(fields.get("method"));
     }
 
     private void enqueueAccepted(String user, AuditEvent event) {

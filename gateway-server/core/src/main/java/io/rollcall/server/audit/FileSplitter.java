@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -244,10 +245,11 @@ final class FileSplitter {
     }
 
     /**
-     * Returns the name of the archive in which a line belongs: the line's namespace, or {@link ArchiveFiles#GATEWAY} if
-     * the line has no namespace.
+     * Returns the name of the archive in which a line belongs: the line's namespace if it has one, and otherwise
+     * {@link ArchiveFiles#ACCOUNTS} or {@link ArchiveFiles#GATEWAY}.
      */
     static String archiveOf(String line) throws IOException {
+        Map<String, String> fields = new HashMap<>();
         try (JsonParser json = JSON.createParser(line)) {
             json.nextToken();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -256,10 +258,11 @@ final class FileSplitter {
                 if (name.equals("namespace") && value == JsonToken.VALUE_STRING) {
                     return archiveName(json.getText());
                 }
+                fields.put(name, json.getText());
                 json.skipChildren();
             }
         }
-        return ArchiveFiles.GATEWAY;
+        return ConsoleActionAudit.isAccountChange(fields) ? ArchiveFiles.ACCOUNTS : ArchiveFiles.GATEWAY;
     }
 
     private static String archiveName(String namespace) {

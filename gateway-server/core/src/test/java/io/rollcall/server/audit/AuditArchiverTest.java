@@ -231,6 +231,31 @@ class AuditArchiverTest {
                 });
     }
 
+    @Test
+    void aFloodOfRefusalsAndPasswordChanges_doesNotDisplaceAnAccountChange() throws Exception {
+        trail.record(List.of(consoleAction("remove-account").accepted()));
+        long accountChange = headOf(trail).seq();
+        AuditArchiver archiver = archiver(SMALL_LIMIT, NO_CRASH);
+        for (int i = 0; i < 80; i++) {
+            trail.record(List.of(
+                    consoleAction("remove-account").refused("FORBIDDEN"),
+                    consoleAction("change-password").accepted()));
+            archiver.runOnce();
+        }
+
+        assertThat(directory.archivedLines("gateway").get(0).get("seq").asLong())
+                .as("the flood has displaced newer lines without a namespace")
+                .isGreaterThan(accountChange + 1);
+        assertThat(directory.archivedLines("_accounts"))
+                .extracting(line -> line.path("method").asText())
+                .containsExactly("remove-account");
+        assertThat(directory.verify(headOf(trail))).isEqualTo("ok");
+    }
+
+    private AuditEvent consoleAction(String name) {
+        return AuditEvent.of(clock.instant(), AuditEvent.Kind.CONSOLE_ACTION).with("method", name);
+    }
+
     private long bytesOnDisk() throws IOException {
         long bytes = 0;
         List<Path> files = new ArrayList<>(directory.files());
