@@ -46,6 +46,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -186,6 +187,16 @@ class PeerEndpointTest {
         assertThat(callStatus(channelWith(certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")))))
                 .as("a tenant's CA cannot issue gateway certificates")
                 .isEqualTo(Status.Code.UNAVAILABLE);
+    }
+
+    @Test
+    void i4_aChainOfMoreThanNineCertificates_isRefused() throws Exception {
+        PeerTrust trust = new PeerTrust(config, Clock.systemUTC());
+        X509Certificate[] chain = new X509Certificate[10];
+        Arrays.fill(
+                chain, certs.serverIssuer().certificate(DevCerts.peer("dev")).certificate());
+        assertThat(trust.identify(Arrays.copyOf(chain, 9)).id()).isEqualTo(DEV);
+        assertThatThrownBy(() -> trust.identify(chain)).hasMessageContaining("at most 9 certificates, found 10");
     }
 
     @Test

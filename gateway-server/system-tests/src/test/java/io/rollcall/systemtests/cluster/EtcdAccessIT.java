@@ -109,6 +109,22 @@ class EtcdAccessIT {
         return Files.writeString(key.resolveSibling("sec1.pem"), text.toString());
     }
 
+    /** The gateway needs its own process, in which a hosts file makes the machine's host name unresolvable. */
+    @Tag("long")
+    @Test
+    void aGatewayOnAllInterfaces_refusesToAdvertiseTheWildcardAddress(@TempDir Path dir) throws Exception {
+        Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n");
+        GatewayJvm jvm = new GatewayJvm().options(List.of("-Djdk.net.hosts.file=" + hosts));
+        try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), 1);
+                ChildProcess refused =
+                        jvm.run(GatewayPair.first(dir, "--store", "etcd", "--etcd-endpoints", etcd.endpoints())
+                                .options("--host", "0.0.0.0", "--peer-port=0")
+                                .arguments())) {
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(String.join("\n", refused.lines())).contains("other gateways cannot connect to '0.0.0.0'");
+        }
+    }
+
     /** Docker Compose gives containers such names. The gateway needs its own process to resolve them from a file. */
     @Tag("long")
     @Test
