@@ -63,10 +63,12 @@ final class SignatureVerifier {
     /**
      * Returns the key that signed the token.
      *
+     * @param beforeVerifying runs before any signature is verified, and may throw to prevent the verification. It does
+     *     not run if the token names an unknown key.
      * @throws RefusedException TOKEN_INVALID if none of the keys signed the token, or TOKEN_MALFORMED if the signature
      *     is badly encoded or there are too many candidate keys
      */
-    TokenKey check(SignedJWT token, TokenKeys keys) {
+    TokenKey check(SignedJWT token, TokenKeys keys, Runnable beforeVerifying) {
         Base64URL signature = token.getSignature();
         // Accept only the canonical encoding of the signature. The Nimbus JWT library ignores invalid base64url
         // characters and unused bits. Without this check, a client could encode one token in many ways, and each would
@@ -81,6 +83,9 @@ final class SignatureVerifier {
         if (candidates.size() > TokenKeys.MAX_CANDIDATES) {
             throw TokenVerifier.malformed("the JWT header has no kid (required because the namespace has more than "
                     + TokenKeys.MAX_CANDIDATES + " keys for this algorithm)");
+        }
+        if (!candidates.isEmpty()) {
+            beforeVerifying.run();
         }
         for (TokenKey key : candidates) {
             if (key.verifies(token)) {

@@ -83,8 +83,7 @@ final class TokenVerifier {
         KeySource.Keys current = keys.keys();
         TokenKey signer = knownSigner;
         if (signer == null || !current.keys().withKid(signer.kid()).contains(signer)) {
-            budget.charge(connection, now.toEpochMilli());
-            signer = signatures.check(token, current.keys());
+            signer = signatures.check(token, current.keys(), () -> budget.charge(connection, now.toEpochMilli()));
         }
         TokenClaims claims = TokenClaims.of(token.getPayload());
         checkIssuerSubjectAndAudience(claims, connection);

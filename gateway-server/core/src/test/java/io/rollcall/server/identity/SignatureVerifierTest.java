@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class SignatureVerifierTest {
+    private static final Runnable NO_BUDGET = () -> {};
     private static final List<ECKey> KEYS = new ArrayList<>();
 
     private final AtomicInteger unknownKeyCount = new AtomicInteger();
@@ -54,8 +55,9 @@ class SignatureVerifierTest {
     void withoutKid_allKeysForItsAlgorithmAreTried() throws Exception {
         SignedJWT signedByLastKey = signedBy(3, null);
 
-        assertThatCode(() -> verifier.check(signedByLastKey, first(4))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> verifier.check(signedByLastKey, first(3)))
+        assertThatCode(() -> verifier.check(signedByLastKey, first(4), NO_BUDGET))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> verifier.check(signedByLastKey, first(3), NO_BUDGET))
                 .hasMessageEndingWith(
                         " because the token has no kid header, and its 'ES256' signature matches none of the"
                                 + " 3 key(s) that the namespace has for that algorithm");
@@ -66,11 +68,11 @@ class SignatureVerifierTest {
     void withoutKid_tooManyCandidateKeys_refuseTheToken() throws Exception {
         SignedJWT signedByFirstKey = signedBy(0, null);
 
-        assertThatThrownBy(() -> verifier.check(signedByFirstKey, first(5)))
+        assertThatThrownBy(() -> verifier.check(signedByFirstKey, first(5), NO_BUDGET))
                 .hasMessage("token: the JWT header has no kid (required because the namespace has more than 4 keys"
                         + " for this algorithm)");
         SignedJWT withKid = signedBy(0, "k0");
-        assertThatCode(() -> verifier.check(withKid, first(5))).doesNotThrowAnyException();
+        assertThatCode(() -> verifier.check(withKid, first(5), NO_BUDGET)).doesNotThrowAnyException();
     }
 
     @Test
@@ -83,10 +85,10 @@ class SignatureVerifierTest {
 
         for (int i = 0; i < 3; i++) {
             SignedJWT token = signedBy(i, "k");
-            assertThatCode(() -> verifier.check(token, keys)).doesNotThrowAnyException();
+            assertThatCode(() -> verifier.check(token, keys, NO_BUDGET)).doesNotThrowAnyException();
         }
         SignedJWT signedByUnknownKey = signedBy(4, "k");
-        assertThatThrownBy(() -> verifier.check(signedByUnknownKey, keys))
+        assertThatThrownBy(() -> verifier.check(signedByUnknownKey, keys, NO_BUDGET))
                 .hasMessageEndingWith(" because the token was not signed with the key identified by its kid header");
         assertThat(unknownKeyCount).hasValue(0);
     }
@@ -94,7 +96,7 @@ class SignatureVerifierTest {
     @Test
     void anUnknownKid_isReportedWithTheNumberOfKeys() throws Exception {
         SignedJWT signedByNewKey = signedBy(4, "k4");
-        assertThatThrownBy(() -> verifier.check(signedByNewKey, first(2)))
+        assertThatThrownBy(() -> verifier.check(signedByNewKey, first(2), NO_BUDGET))
                 .hasMessageEndingWith(" because kid 'k4' is not in the namespace's JWKS, which has 2 usable key(s)");
         assertThat(unknownKeyCount).as("an unknown key triggers a JWKS refresh").hasValue(1);
     }
@@ -107,7 +109,7 @@ class SignatureVerifierTest {
                 new JWTClaimsSet.Builder().subject("me").build());
         signedByRsa.sign(new RSASSASigner(rsa));
         SignedJWT parsed = SignedJWT.parse(signedByRsa.serialize());
-        assertThatThrownBy(() -> verifier.check(parsed, first(1)))
+        assertThatThrownBy(() -> verifier.check(parsed, first(1), NO_BUDGET))
                 .hasMessageEndingWith(
                         " uses alg 'RS256', but its kid refers to a key for another algorithm (expected ES256)");
     }

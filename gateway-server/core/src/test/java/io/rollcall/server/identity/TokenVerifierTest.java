@@ -202,7 +202,10 @@ class TokenVerifierTest {
 
     @Test
     void i4_aFloodOfForgedTokens_isRefusedWithoutVerification_andOtherConnectionsStillAuthenticate() throws Exception {
-        String forged = "Bearer " + beta.node(3).token();
+        String valid = alpha.node(1).token();
+        String other = beta.node(3).token();
+        String forged =
+                "Bearer " + valid.substring(0, valid.lastIndexOf('.')) + other.substring(other.lastIndexOf('.'));
         for (int i = 0; i <= SignatureBudget.BURST; i++) {
             assertThatThrownBy(() -> verify(forged, NOW)).hasMessageContaining("the signature cannot be verified");
         }
@@ -213,6 +216,16 @@ class TokenVerifierTest {
                         .header())
                 .isEqualTo(header);
         assertThat(verify(validSpec, NOW.plusSeconds(1)).id()).isNotEmpty();
+    }
+
+    /** During a key rotation, many nodes may send tokens with the new key before the gateway has fetched that key. */
+    @Test
+    void tokensWithAnUnknownKey_doNotUseUpTheSignatureBudget() {
+        String unknownKey = "Bearer " + beta.node(3).token();
+        for (int i = 0; i <= SignatureBudget.BURST; i++) {
+            assertThatThrownBy(() -> verify(unknownKey, NOW)).hasMessageContaining("is not in the namespace's JWKS");
+        }
+        assertThat(verify(validSpec, NOW).id()).isNotEmpty();
     }
 
     /** Loading the policy again creates new key objects, which a second verification would return. */
