@@ -51,15 +51,14 @@ final class ChainValidator {
 
     private static void requireNotRevoked(List<X509Certificate> path, RevocationList revocations)
             throws CertificateRefusedException {
-        for (X509Certificate certificate : path) {
-            if (revocations.contains(certificate)) {
-                throw new CertificateRefusedException(
-                        Reason.CERTIFICATE_REVOKED,
-                        certificate.equals(path.get(0))
-                                ? "the certificate is revoked by a CRL"
-                                : "'" + PresentedCertificate.subject(certificate)
-                                        + "' in the certification path is revoked by a CRL");
-            }
+        X509Certificate certificate = revocations.firstRevoked(path).orElse(null);
+        if (certificate != null) {
+            throw new CertificateRefusedException(
+                    Reason.CERTIFICATE_REVOKED,
+                    certificate.equals(path.get(0))
+                            ? "the certificate is revoked by a CRL"
+                            : "'" + PresentedCertificate.subject(certificate)
+                                    + "' in the certification path is revoked by a CRL");
         }
     }
 }

@@ -28,13 +28,14 @@ import javax.security.auth.x500.X500Principal;
  *
  * <p>For the same reason, a CRL that no CA in the trust bundle has signed only raises an alarm. Such a CRL is typically
  * left over after its CA was removed. Its entries stay in effect, because a removed intermediate CA may still be
- * trusted through its root. The entries are ignored only if another CA in the bundle has the same name, because that CA
- * may reuse the serial numbers.
+ * trusted through its root. If another CA in the bundle has the same name, the entries do not apply to the certificates
+ * of that CA, because it may reuse the serial numbers.
  *
  * @param source the purpose and path of the file, for error messages
  * @param crls the versions of the CRLs that CAs in the trust bundle have signed
  * @param unverified the issuers of the other CRLs in the file
  * @param serials the serial numbers of revoked certificates, by issuer
+ * @param namesakeSerials like {@code serials}, but from unverified CRLs whose issuer has the name of a CA in the bundle
  * @param nextUpdate the earliest {@code nextUpdate} time of the verified CRLs
  */
 record RevocationList(
@@ -42,8 +43,10 @@ record RevocationList(
         List<CrlVersion> crls,
         List<X500Principal> unverified,
         Map<X500Principal, Set<BigInteger>> serials,
+        Map<X500Principal, Set<BigInteger>> namesakeSerials,
         Optional<Instant> nextUpdate) {
-    static final RevocationList NONE = new RevocationList("", List.of(), List.of(), Map.of(), Optional.empty());
+    static final RevocationList NONE =
+            new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
 
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
@@ -52,6 +55,7 @@ record RevocationList(
         crls = List.copyOf(crls);
         unverified = List.copyOf(unverified);
         serials = Map.copyOf(serials);
+        namesakeSerials = Map.copyOf(namesakeSerials);
     }
 
     /**
@@ -72,6 +76,7 @@ record RevocationList(
         List<CrlVersion> crls = new ArrayList<>();
         List<X500Principal> unverified = new ArrayList<>();
         Map<X500Principal, Set<BigInteger>> serials = new HashMap<>();
+        Map<X500Principal, Set<BigInteger>> namesakeSerials = new HashMap<>();
         Stream.Builder<Instant> nextUpdates = Stream.builder();
         for (X509CRL crl : all) {
             X500Principal issuer = crl.getIssuerX500Principal();
@@ -83,14 +88,19 @@ record RevocationList(
             } else {
                 unverified.add(issuer);
             }
-            if (signer.isPresent()
-                    || bundle.possibleIssuers(issuer, Optional.empty()).isEmpty()) {
-                Set<BigInteger> issuerSerials = serials.computeIfAbsent(issuer, any -> new HashSet<>());
-                entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
-            }
+            boolean isNamesake = signer.isEmpty()
+                    && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
+            Set<BigInteger> issuerSerials =
+                    (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new HashSet<>());
+            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
         }
         return new RevocationList(
-                source, crls, unverified, serials, nextUpdates.build().min(Comparator.naturalOrder()));
+                source,
+                crls,
+                unverified,
+                serials,
+                namesakeSerials,
+                nextUpdates.build().min(Comparator.naturalOrder()));
     }
 
     private static String name(String source, X500Principal issuer) {
@@ -172,8 +182,24 @@ record RevocationList(
         }
     }
 
-    boolean contains(X509Certificate certificate) {
-        return serials.getOrDefault(certificate.getIssuerX500Principal(), Set.of())
+    /**
+     * Returns the first revoked certificate on a path, or empty if there is none.
+     *
+     * @param path a certification path, from the leaf to the trust anchor
+     */
+    Optional<X509Certificate> firstRevoked(List<X509Certificate> path) {
+        for (int i = 0; i < path.size(); i++) {
+            X509Certificate certificate = path.get(i);
+            boolean isIssuedByIntermediate = i < path.size() - 2;
+            if (isListed(serials, certificate) || (isIssuedByIntermediate && isListed(namesakeSerials, certificate))) {
+                return Optional.of(certificate);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isListed(Map<X500Principal, Set<BigInteger>> byIssuer, X509Certificate certificate) {
+        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), Set.of())
                 .contains(certificate.getSerialNumber());
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.identity;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A certification path that has been validated. Signatures and constraints never change, so after a trust update the
@@ -34,9 +35,11 @@ record ValidPath(X509Certificate anchor, List<Integer> positions, long validUnti
 
     /** @param sent the chain in which this path was found */
     boolean isStillValid(TrustMaterial trust, X509Certificate[] sent, Instant now) {
+        List<X509Certificate> path = Stream.concat(
+                        positions.stream().map(position -> sent[position]), Stream.of(anchor))
+                .toList();
         return now.toEpochMilli() <= validUntilMillis
                 && trust.bundle().authorities().contains(anchor)
-                && !trust.revocations().contains(anchor)
-                && positions.stream().noneMatch(position -> trust.revocations().contains(sent[position]));
+                && trust.revocations().firstRevoked(path).isEmpty();
     }
 }

@@ -302,7 +302,8 @@ class TrustPolicyTest {
 
         assertThat(active.revocations().nextUpdate())
                 .hasValueSatisfying(due -> assertThat(due).isBefore(clock.instant()));
-        assertThat(active.revocations().contains(issuedBySecond)).isTrue();
+        assertThat(active.revocations().firstRevoked(List.of(issuedBySecond, second.authority())))
+                .contains(issuedBySecond);
     }
 
     @Test
@@ -395,6 +396,26 @@ class TrustPolicyTest {
         load();
         assertThatThrownBy(() -> active.validate(new X509Certificate[] {node, intermediate.authority()}, NOW))
                 .hasMessageContaining("revoked");
+    }
+
+    @Test
+    void i2_theCrlOfARemovedIntermediateCa_staysInEffect_ifItsSuccessorHasTheSameName() throws Exception {
+        CertificateIssuer root =
+                CertificateIssuer.selfSigned(CertificateSpec.authority("root").asAuthority(1), clock);
+        CertificateIssuer old = CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+        CertificateIssuer rekeyed = CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+        X509Certificate node = old.certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
+                .certificate();
+        X509Certificate[] chain = {node, old.authority()};
+        writeBundle(root, rekeyed);
+        writeCrls(old.revocationList());
+        load();
+        ValidPath beforeRevocation = active.validate(chain, NOW);
+
+        writeCrls(old.revocationList(node));
+        load();
+        assertThatThrownBy(() -> active.validate(chain, NOW)).hasMessageContaining("revoked");
+        assertThat(beforeRevocation.isStillValid(active, chain, NOW)).isFalse();
     }
 
     @Test
