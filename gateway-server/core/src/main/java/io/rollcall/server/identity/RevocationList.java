@@ -108,17 +108,26 @@ record RevocationList(
     }
 
     private static Optional<X509Certificate> signer(X509CRL crl, TrustBundle bundle, String name) {
-        List<TrustedCa> candidates =
-                bundle.possibleIssuers(crl.getIssuerX500Principal(), Extensions.authorityKeyId(crl));
+        Optional<String> keyId = Extensions.authorityKeyId(crl);
+        List<TrustedCa> candidates = bundle.possibleIssuers(crl.getIssuerX500Principal(), keyId);
         if (candidates.size() > TrustBundle.MAX_AMBIGUOUS_CAS) {
             throw new IllegalArgumentException(
                     name + "matches " + candidates.size() + " CAs by name (expected: at most "
                             + TrustBundle.MAX_AMBIGUOUS_CAS + "); issue the CRL with an authority key identifier");
         }
-        return candidates.stream()
+        Optional<X509Certificate> signer = candidates.stream()
                 .map(TrustedCa::certificate)
                 .filter(ca -> isSignedBy(ca, crl))
                 .findFirst();
+        // This CRL is not left over from a removed CA, so tolerating it would undo the revocations of a trusted CA.
+        if (signer.isEmpty()
+                && keyId.isPresent()
+                && candidates.stream().anyMatch(ca -> ca.keyId().equals(keyId))) {
+            throw new IllegalArgumentException(
+                    name + "names the key of a CA in the trust bundle, but its signature is"
+                            + " invalid or that CA lacks the key usage cRLSign; install an intact CRL, or renew the CA with that usage");
+        }
+        return signer;
     }
 
     private static void check(X509CRL crl, String name, Instant now) {

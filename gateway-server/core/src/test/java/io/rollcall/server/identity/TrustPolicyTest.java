@@ -183,6 +183,18 @@ class TrustPolicyTest {
         assertLoadFails("is not signed by a CA in the trust bundle");
     }
 
+    /** Without an active CRL, accepting the damaged CRL would serve the namespace without its revocations. */
+    @Test
+    void i3_aDamagedCrlOfATrustedCa_isRejected_evenIfNoCrlIsActive() throws Exception {
+        byte[] der = Base64.getMimeDecoder()
+                .decode(first.revocationList(issuedByFirst).replaceAll("-----[^-]+-----", ""));
+        der[der.length - 1] ^= 1;
+        writeCrls("-----BEGIN X509 CRL-----\n" + Base64.getMimeEncoder().encodeToString(der)
+                + "\n-----END X509 CRL-----\n");
+        assertThatThrownBy(() -> TrustMaterial.ofNamespace(config, namespace, NOW))
+                .hasMessageContaining("names the key of a CA in the trust bundle, but");
+    }
+
     @Test
     void i3_anUnreadableCrl_isRejected() throws Exception {
         String good = first.revocationList();
