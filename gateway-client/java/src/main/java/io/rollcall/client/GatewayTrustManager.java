@@ -1,10 +1,9 @@
 package io.rollcall.client;
 
 import io.rollcall.tls.HostNames;
-import java.io.IOException;
+import io.rollcall.tls.ServerTrust;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -16,8 +15,6 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -68,20 +65,8 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
     /** @throws CredentialsException if the JDK cannot use the CA certificates */
     static GatewayTrustManager of(List<X509Certificate> caCertificates) {
         try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (int i = 0; i < caCertificates.size(); i++) {
-                trusted.setCertificateEntry("ca-" + i, caCertificates.get(i));
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(trusted);
-            for (TrustManager manager : factory.getTrustManagers()) {
-                if (manager instanceof X509ExtendedTrustManager delegate) {
-                    return new GatewayTrustManager(delegate);
-                }
-            }
-            throw new CredentialsException("this JDK provides no PKIX trust manager");
-        } catch (GeneralSecurityException | IOException e) {
+            return new GatewayTrustManager(ServerTrust.trustManager(caCertificates));
+        } catch (GeneralSecurityException e) {
             throw new CredentialsException("cannot use the gateway's CA certificates: " + e.getMessage(), e);
         }
     }

@@ -5,6 +5,7 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +36,7 @@ final class LenientResolver extends NameResolver {
     /** Returns a channel builder for any valid host. It uses gRPC's own resolver if that resolver accepts the host. */
     @SuppressWarnings("deprecation") // The alternative to nameResolverFactory is a registry that the whole JVM shares.
     static NettyChannelBuilder channelBuilder(String host, int port) {
-        if (isAcceptedByGrpc(host)) {
+        if (Host.isUriHost(host)) {
             return NettyChannelBuilder.forAddress(host, port);
         }
         HostPort address = new HostPort(host, port);
@@ -57,11 +58,7 @@ final class LenientResolver extends NameResolver {
      * gateway's certificate, so the port is omitted for such a host.
      */
     static String authority(HostPort address) {
-        return isAcceptedByGrpc(address.host()) ? address.toString() : address.host();
-    }
-
-    private static boolean isAcceptedByGrpc(String host) {
-        return host.contains(":") || URI.create("//" + host).getHost() != null;
+        return Host.isUriHost(address.host()) ? address.toString() : address.host();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.rollcall.net;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -96,6 +97,14 @@ public final class Host {
      */
     public static boolean isIpAddress(String canonical) {
         return canonical.indexOf(':') < 0 ? IPV4.matcher(canonical).matches() : canonical.indexOf('%') < 0;
+    }
+
+    /**
+     * Returns whether {@link URI} accepts {@code canonical}, a host in canonical form. URI follows RFC 2396, which is
+     * stricter than DNS (RFC 2181 §11). gRPC's own resolver therefore refuses names such as {@code etcd_1}.
+     */
+    public static boolean isUriHost(String canonical) {
+        return canonical.contains(":") || URI.create("//" + canonical).getHost() != null;
     }
 
     private static String ipv6(String host, String text) {

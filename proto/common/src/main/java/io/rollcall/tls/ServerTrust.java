@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The CAs to trust when verifying the certificate of an HTTPS server. These are either the CAs loaded from a file or
@@ -54,7 +54,8 @@ public final class ServerTrust {
      *
      * @throws GeneralSecurityException if the JDK cannot use one of the CAs
      */
-    public static X509TrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
+    public static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities)
+            throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {
             store.load(null, null);
@@ -66,7 +67,7 @@ public final class ServerTrust {
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
-        return (X509TrustManager) trust.getTrustManagers()[0];
+        return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
     }
 
     /** Returns the trusted CAs, or an empty list if the JVM's default trust store is used. */

@@ -3,6 +3,7 @@ package io.rollcall.server.transport;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.CertificateChain;
 import io.rollcall.server.identity.PemFile;
@@ -34,8 +35,7 @@ public final class EtcdTransport {
         certificate.ifPresent(file -> addCertificate(tls, file, key.orElseThrow()));
         try {
             X509TrustManager trust = ServerTrust.trustManager(PemFile.certificates("etcd-ca", ca.get()));
-            tls.trustManager(
-                    HostChannels.isStandardName(member) ? trust : new LenientNameTrustManager(trust, member.host()));
+            tls.trustManager(Host.isUriHost(member.host()) ? trust : new LenientNameTrustManager(trust, member.host()));
             return HostChannels.builder(member).sslContext(tls.build());
         } catch (GeneralSecurityException | SSLException e) {
             throw new IllegalArgumentException(

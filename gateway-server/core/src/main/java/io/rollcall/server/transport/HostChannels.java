@@ -7,6 +7,7 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,14 +32,9 @@ final class HostChannels {
     private HostChannels() {}
 
     static NettyChannelBuilder builder(HostPort address) {
-        return isStandardName(address)
+        return Host.isUriHost(address.host())
                 ? NettyChannelBuilder.forAddress(address.host(), address.port())
                 : NettyChannelBuilder.forTarget(SCHEME + ":///" + address);
-    }
-
-    /** Returns whether gRPC can resolve the host, and the JDK can match it against a certificate. */
-    static boolean isStandardName(HostPort address) {
-        return address.host().contains(":") || URI.create("//" + address).getHost() != null;
     }
 
     private static final class Provider extends NameResolverProvider {
