@@ -352,6 +352,15 @@ class OidcSignInTest {
     }
 
     @Test
+    void signIn_worksAfterTheStoreIsRestoredToATimeBeforeTheCookieKeyExisted() throws Exception {
+        provider.groups = List.of("admins");
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
+        store.put(ConsoleStore.Kind.COOKIE_KEY, "oidc", null);
+        store.notifyListeners();
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
+    }
+
+    @Test
     void abandonedAttempts_doNotAccumulateInTheBrowser() throws Exception {
         Browser browser = fixture.newBrowser();
         List<String> cookies = new ArrayList<>();

@@ -24,6 +24,7 @@ final class CookieSigner {
     private static final String RECORD = "oidc";
 
     private final StoredRecords<Key> keys;
+    private final SecureRandom random;
 
     /** This record is stored as JSON, so renaming its component changes the stored format. */
     private record Key(String secret) {
@@ -36,8 +37,17 @@ final class CookieSigner {
     /** @throws IOException if the store is unreadable or corrupt */
     CookieSigner(ConsoleStore store, SecureRandom random) throws IOException {
         this.keys = new StoredRecords<>(store, ConsoleStore.Kind.COOKIE_KEY, Key.class);
-        // This write has no effect if a key exists, or if another gateway stores its key first.
-        keys.replaceBestEffort(RECORD, null, new Key(Secrets.generate(random)), List.of());
+        this.random = random;
+        key();
+    }
+
+    /** Returns the key, and creates it if it is missing, as it is after etcd has been restored from an old snapshot. */
+    private Key key() {
+        if (keys.get(RECORD).isEmpty()) {
+            // This write has no effect if another thread or gateway stores its key first.
+            keys.replaceBestEffort(RECORD, null, new Key(Secrets.generate(random)), List.of());
+        }
+        return keys.get(RECORD).orElseThrow();
     }
 
     /** Returns the value that was passed to {@link #sign}, or empty if the signature is missing or wrong. */
@@ -48,10 +58,9 @@ final class CookieSigner {
 
     /** Returns the value, preceded by its signature and a dot. */
     String sign(String value) {
-        Key key = keys.get(RECORD).orElseThrow();
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(bytes(key.secret()), ALGORITHM));
+            mac.init(new SecretKeySpec(bytes(key().secret()), ALGORITHM));
             return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(bytes(value))) + "." + value;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
