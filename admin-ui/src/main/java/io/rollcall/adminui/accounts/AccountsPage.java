@@ -5,7 +5,7 @@ import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.AccountChange;
 import io.rollcall.adminui.ConsoleStore.Change;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
@@ -63,7 +63,8 @@ public final class AccountsPage {
         try {
             requireAvailableName(name);
             Access access = fields.toAccess();
-            issuePassword(ctx, "add-account", name, access, () -> accounts.add(name, access, conditions(ctx)));
+            issuePassword(
+                    ctx, AccountChange.ADD_ACCOUNT, name, access, () -> accounts.add(name, access, conditions(ctx)));
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
             showList(ctx, null, name, fields, String.valueOf(e.getMessage()));
@@ -82,9 +83,9 @@ public final class AccountsPage {
     }
 
     private void issuePassword(
-            Context ctx, String action, String name, Access access, Action<String, RuntimeException> issue) {
+            Context ctx, AccountChange change, String name, Access access, Action<String, RuntimeException> issue) {
         String details = name + ": " + access.describe();
-        String password = actions.execute(ctx, new UserAction(action, details), issue);
+        String password = actions.execute(ctx, change.action(details), issue);
         showList(ctx, new IssuedSecret(name, password), "", AccessFields.DEFAULTS, "");
     }
 
@@ -98,7 +99,7 @@ public final class AccountsPage {
             }
             String details = account.name() + ": " + access.describe() + " (was "
                     + account.access().describe() + ")";
-            actions.execute(ctx, new UserAction("change-account", details), () -> {
+            actions.execute(ctx, AccountChange.CHANGE_ACCOUNT.action(details), () -> {
                 accounts.setAccess(account, access, conditions(ctx));
                 return access;
             });
@@ -113,7 +114,7 @@ public final class AccountsPage {
         Account account = editedAccount(ctx);
         issuePassword(
                 ctx,
-                "reset-password",
+                AccountChange.RESET_PASSWORD,
                 account.name(),
                 account.access(),
                 () -> accounts.resetPassword(account, conditions(ctx)));
@@ -122,7 +123,7 @@ public final class AccountsPage {
     private void remove(Context ctx) {
         Account account = editedAccount(ctx);
         requireAnotherManager(account);
-        actions.execute(ctx, new UserAction("remove-account", account.name()), () -> {
+        actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
             accounts.remove(account, conditions(ctx));
             return account;
         });

@@ -4,7 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.AccountChange;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.FormVersion;
@@ -57,7 +57,7 @@ public final class TokensPage {
             String details = name + ": " + access.describe() + " for " + lifetime.toDays() + " days";
             String token = actions.execute(
                     ctx,
-                    new UserAction("create-api-token", details),
+                    AccountChange.CREATE_API_TOKEN.action(details),
                     () -> tokens.create(name, access, lifetime, PageUser.actor(ctx)));
             show(ctx, new IssuedSecret(name, token), "", DEFAULT_DAYS, AccessFields.DEFAULTS, "");
         } catch (IllegalArgumentException e) {
@@ -90,7 +90,7 @@ public final class TokensPage {
                 .filter(candidate -> !FormVersion.isStale(ctx, candidate.version()))
                 .findFirst()
                 .orElseThrow(() -> new NotFoundResponse("This API token has already been removed."));
-        actions.execute(ctx, new UserAction("remove-api-token", name), () -> {
+        actions.execute(ctx, AccountChange.REMOVE_API_TOKEN.action(name), () -> {
             tokens.remove(token, PageUser.actor(ctx));
             return name;
         });

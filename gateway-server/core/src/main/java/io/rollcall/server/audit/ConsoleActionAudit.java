@@ -1,5 +1,6 @@
 package io.rollcall.server.audit;
 
+import io.rollcall.adminui.AccountChange;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.NamespaceName;
@@ -65,15 +66,12 @@ final class ConsoleActionAudit implements ConsoleAudit {
         }
     }
 
-    /**
-     * Returns whether a line without a namespace records an administrator's change to an account or an API token, or
-     * the failure of such a change. Every user can change their own password, so that action does not count.
-     */
+    /** Returns whether a line records an {@link AccountChange}, or the failure of one. */
     static boolean isAccountChange(Map<String, String> fields) {
         return Kind.CONSOLE_ACTION.logName().equals(fields.get("event"))
                 && ("accepted".equals(fields.get("outcome"))
                         || RefusalReason.FAILED.name().equals(fields.get("reason")))
-                && !UserAction.CHANGE_PASSWORD.name().equals(fields.get("method"));
+                && AccountChange.includes(fields.getOrDefault("method", ""));
     }
 
     private void enqueueAccepted(String user, AuditEvent event) {

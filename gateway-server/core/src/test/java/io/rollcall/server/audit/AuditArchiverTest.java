@@ -232,14 +232,16 @@ class AuditArchiverTest {
     }
 
     @Test
-    void aFloodOfRefusalsAndPasswordChanges_doesNotDisplaceAnAccountChange() throws Exception {
+    void aFloodOfRefusalsAndOtherActions_doesNotDisplaceAnAccountChange() throws Exception {
         trail.record(List.of(consoleAction("remove-account").accepted()));
         long accountChange = headOf(trail).seq();
         AuditArchiver archiver = archiver(SMALL_LIMIT, NO_CRASH);
         for (int i = 0; i < 80; i++) {
             trail.record(List.of(
                     consoleAction("remove-account").refused("FORBIDDEN"),
-                    consoleAction("change-password").accepted()));
+                    // A block has no namespace if the user administers a namespace that is not served.
+                    consoleAction(i % 2 == 0 ? "change-password" : "block-certificate")
+                            .accepted()));
             archiver.runOnce();
         }
 
