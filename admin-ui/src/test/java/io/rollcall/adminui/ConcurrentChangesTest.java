@@ -2,6 +2,7 @@ package io.rollcall.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.adminui.accounts.Secrets;
 import java.io.IOException;
@@ -149,6 +150,47 @@ class ConcurrentChangesTest extends ConsoleTest {
                     .as(path)
                     .isEqualTo(303);
         }
+    }
+
+    @Test
+    void formForAFailedNode_doesNotRemoveTheNodeAfterItHasRegisteredAgain() {
+        String path = "/namespaces/alpha/nodes/1/remove";
+        fixture.backend.putNamespace(
+                "alpha", 1, List.of(FakeBackend.node(1, NodeState.FAILED, Duration.ofHours(1), Map.of())));
+        String form = version(path);
+        fixture.backend.change("alpha", nodes -> List.of(FakeBackend.node(1)));
+        assertThat(post(admin, path, "version", form, "reason", "r").statusCode())
+                .isEqualTo(409);
+        assertThat(post(admin, path, "version", version(path), "reason", "r").statusCode())
+                .isEqualTo(303);
+    }
+
+    @Test
+    void writeWhoseResponseIsLost_isNotReportedAsHavingChangedNothing() {
+        addAnna(admin);
+        store.beforeNextCommit(() -> {
+            store.put(Kind.ACCOUNT, "anna", null);
+            store.setFailing(true);
+        });
+        HttpResponse<String> response = post(admin, "/accounts/anna/remove");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("may have been applied").doesNotContain("Nothing was changed");
+    }
+
+    @Test
+    void gatewayThatHasNotReceivedAnAccountChange_keepsTheSessionsThatFollowedIt() throws IOException {
+        Browser anna = fixture.signedIn("anna", "viewer");
+        String id = Secrets.fingerprint(anna.cookie());
+        String session = Objects.requireNonNull(store.get(Kind.SESSION, id));
+        store.put(Kind.SESSION, id, session.replace("\"version\":\"", "\"version\":\"elsewhere"));
+        store.notifyListeners();
+        changeElsewhere("anna");
+
+        assertThat(anna.get("/account").statusCode()).isEqualTo(303);
+        fixture.signedIn(); // Each sign-in removes the sessions that have ended.
+
+        store.notifyListeners();
+        assertThat(anna.get("/account").statusCode()).isEqualTo(200);
     }
 
     /** Gives an account a new version, as every change at another gateway does. */

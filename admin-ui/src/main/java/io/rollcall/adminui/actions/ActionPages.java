@@ -57,14 +57,15 @@ public final class ActionPages {
 
     private static ActionForm removeForm(Context ctx) {
         String namespace = ctx.pathParam("name");
-        NodeView node = Viewer.of(ctx)
+        NodeReport report = Viewer.of(ctx)
                 .backend()
                 .reports()
                 .node(namespace, NodePage.id(ctx))
-                .map(NodeReport::node)
                 .orElseThrow(NodePage::noSuchNode);
+        NodeView node = report.node();
+        boolean hasFailed = node.state() == NodeState.FAILED;
         List<String> consequences = new ArrayList<>();
-        if (node.state() == NodeState.FAILED) {
+        if (hasFailed) {
             consequences.add("The node has already failed. Removing it only hides it from the console.");
         } else {
             consequences.add(
@@ -75,10 +76,11 @@ public final class ActionPages {
         }
         consequences.add("The node can register again if it is restarted. To prevent that, block its certificate.");
         return new ActionForm(
-                "Remove node " + node.id() + " of " + namespace + "?",
-                consequences,
-                "Remove node",
-                "/namespaces/" + namespace);
+                        "Remove node " + node.id() + " of " + namespace + "?",
+                        consequences,
+                        "Remove node",
+                        "/namespaces/" + namespace)
+                .withVersion(report.incarnation() + (hasFailed ? "-failed" : "-live"));
     }
 
     private static ActionForm resetForm(NamespaceSummary namespace) {

@@ -86,8 +86,8 @@ public final class AuditedActions {
     /**
      * Records the action and executes it.
      *
-     * @throws ServiceUnavailableResponse if the audit log could not be written or the change could not be stored;
-     *     nothing has changed in that case
+     * @throws ServiceUnavailableResponse if the audit log could not be written, in which case nothing has changed, or
+     *     if the store did not confirm the change
      * @throws TooManyRequestsResponse if the user has performed this type of action too often
      * @throws ConflictResponse if another request changed the same records first
      * @throws E if the action is refused; the refusal is recorded as well
@@ -117,9 +117,10 @@ public final class AuditedActions {
         } catch (WriteConflictException e) {
             throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
-            log.error("User {} could not perform {} because the change cannot be stored", user, userAction.name(), e);
+            log.error("The store did not confirm the action {} of user {}", userAction.name(), user, e);
             throw new ServiceUnavailableResponse(
-                    "Nothing was changed: the gateway cannot store changes. See the gateway log for details.");
+                    "The gateway's store did not confirm the change, but it may have been applied anyway."
+                            + " Check the current state, and see the gateway log for details.");
         } finally {
             if (!isDone) {
                 audit.actionRefused(user, address, userAction, RefusalReason.FAILED);
