@@ -13,7 +13,8 @@ class FakeGateway(grpc.GenericRpcHandler):
 
     def __init__(self, files):
         self.lease = 300
-        self.is_stalled = False
+        self.delay = 0
+        """The seconds to wait before each response, or None to never respond."""
         self.ended = None
         """The reason that the next heartbeat reports for the end of its session, or None to acknowledge it."""
         self.registration_failures = []
@@ -49,13 +50,12 @@ class FakeGateway(grpc.GenericRpcHandler):
         return grpc.unary_unary_rpc_method_handler(lambda *call: self._respond(name, *call), parse, serialize)
 
     def _admit(self, request, context):
-        """Applies a stall or a refusal, and returns an event that is set when the call completes."""
+        """Applies a delay or a refusal, and returns an event that is set when the call completes."""
         self.requests.append(request)
         completed = threading.Event()
         if not context.add_callback(completed.set):
             completed.set()
-        if self.is_stalled:
-            completed.wait()
+        completed.wait(self.delay)
         refusal = self._refusal
         if refusal:
             context.set_trailing_metadata(refusal[1])

@@ -91,6 +91,20 @@ class SharedCasesTest(unittest.TestCase):
         gateway.recover()
         eventually(lambda: client.last_heartbeat != before, "a heartbeat")
 
+    def test_legacy_callback_that_raises_does_not_change_the_result(self):
+        gateway = self.gateway()
+        client = GRPCGatewayClient("localhost", gateway.port, TIMEOUT, credentials=str(self.files.node(1)))
+        self.resources.callback(client.shutdown)
+        client.on_registration_success = mock.Mock(side_effect=ValueError)
+        client.on_registration_failure = client.on_connection_lost = mock.Mock(side_effect=KeyError)
+        client.on_heartbeat_failure = mock.Mock(side_effect=KeyError)
+        with self.assertLogs("rollcall.legacy", "ERROR"):
+            self.assertIsNotNone(client.register_node(1, "10.0.0.1", 5000, []))
+        gateway.refuse("PERMISSION_DENIED")
+        self.assertIsNone(client.get_nodes())
+        self.assertIsNone(client.heartbeat())
+        self.assertIsNone(client.register_node(1, "10.0.0.1", 5000, []))
+
     @cases("watch-listeners")
     def test_watch_whose_loop_raises_reports_it_and_resumes(self, thrown):
         gateway = self.gateway()
@@ -104,29 +118,29 @@ class SharedCasesTest(unittest.TestCase):
 
     @cases("unresponsive-addresses")
     def test_first_operation_with_an_unresponsive_address_succeeds(self, operation, addresses):
-        # The addresses of a name differ in their ports, because not every system has several loopback addresses. The
-        # name leads gRPC to the first address. The gateway's certificate does not contain the IPv4-mapped form, so a
-        # client that verified the address instead of the name would fail.
-        hosts = [[self.listen(kind) for kind in host.split(" + ")] for host in addresses.split(", ")]
-        resolved = {ports[0]: [f"[::ffff:127.0.0.1]:{port}" for port in ports] for ports in hosts}
-        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", lambda _, port: resolved[port]))
         # A short timeout keeps the test fast. If the machine is too slow for it, a new client gets a longer one.
         for timeout in (0.2, 0.6, 2, 6):
             with contextlib.suppress(GatewayError):
-                return self.perform(operation, resolved, timeout)
-        return self.perform(operation, resolved, 18)
+                return self.perform(operation, addresses, timeout)
+        return self.perform(operation, addresses, 18)
 
-    def listen(self, kind):
+    def listen(self, kind, timeout):
         if kind == "silent":
             return self.resources.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
         gateway = self.gateway()
-        gateway.is_stalled = kind == "stalled"
+        gateway.delay = {"stalled": None, "slow": 0.7 * timeout}.get(kind, 0)
         if kind == "refusing":
             gateway.refuse("UNAVAILABLE")
         return gateway.port
 
-    def perform(self, operation, ports, timeout):
-        client = self.client(*(f"localhost:{port}" for port in ports), timeout=timeout)
+    def perform(self, operation, addresses, timeout):
+        # The addresses of a name differ in their ports, because not every system has several loopback addresses. The
+        # name leads gRPC to the first address. The gateway's certificate does not contain the IPv4-mapped form, so a
+        # client that verified the address instead of the name would fail.
+        hosts = [[self.listen(kind, timeout) for kind in host.split(" + ")] for host in addresses.split(", ")]
+        resolved = {ports[0]: [f"[::ffff:127.0.0.1]:{port}" for port in ports] for ports in hosts}
+        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", lambda _, port: resolved.get(port, [])))
+        client = self.client(*(f"localhost:{port}" for port in resolved), timeout=timeout)
         if operation == "watch":
             watch = client.watch()
             threading.Thread(target=lambda: next(iter(watch), None), daemon=True).start()
@@ -158,12 +172,13 @@ class SharedCasesTest(unittest.TestCase):
         self.assertEqual({"old": 5000, "new": 9000}[details], gateway.requests[-1].port)
 
     @cases("lost-first-replies")
-    def test_first_registration_whose_session_ends_before_the_retry(self, event, outcome):
+    def test_first_registration_whose_session_ends_before_the_retry(self, event, addresses, outcome):
         gateway = self.gateway()
-        gateway.registration_failures = ["ABORTED", "FAILED_PRECONDITION"]
+        gateway.registration_failures = ["DEADLINE_EXCEEDED", "FAILED_PRECONDITION"]
+        targets = [gateway.target, f"127.0.0.1:{gateway.port}"][: int(addresses)]
         gateway.ended = pb.SessionEnd.Value(event.upper())
         try:
-            result = self.client(gateway.target).register("10.0.0.1", 5000, timeout=TIMEOUT).state.value
+            result = self.client(*targets).register("10.0.0.1", 5000, timeout=TIMEOUT).state.value
         except GatewayError as e:
             result = e.code
         self.assertEqual(outcome, result)

@@ -1,9 +1,11 @@
 """Makes gRPC calls to the gateway. A unary call has a deadline, and fails over if an address is unreachable."""
 
+import contextlib
 import logging
+import queue
 import threading
 import time
-from typing import Any, Callable, Iterator, List, Optional, Set
+from typing import Any, Callable, Iterator, List, Optional, Set, Tuple
 
 import grpc
 
@@ -18,7 +20,7 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
-# An attempt gets at least a third of the remaining time, so that many addresses do not make every attempt short.
+# An address's share is at least a third of the remaining time, however many addresses there are.
 _MAX_SHARES = 3
 
 
@@ -42,6 +44,36 @@ GET_STATS = Method("GetStats", pb.GetStatsResponse)
 KEEP_ALIVE = Method("KeepAlive", pb.HeartbeatResponse)
 WATCH_NODES = Method("WatchNodes", pb.WatchNodesResponse)
 RESET_BOOTSTRAP = Method("ResetBootstrap", pb.ResetBootstrapResponse)
+
+
+class _Attempts:
+    """The attempts of one unary call, each at a different address."""
+
+    def __init__(self, method: Method, request: Any) -> None:
+        self.in_flight = 0
+        self._method = method
+        self._request = request
+        self._completed: "queue.SimpleQueue[Tuple[Connection, Any]]" = queue.SimpleQueue()
+        self._cleanup = contextlib.ExitStack()
+
+    def start(self, connection: Connection, timeout: float) -> None:
+        connection.begin_call()
+        self._cleanup.enter_context(connection)
+        metadata = connection.metadata(self._method.needs_token)
+        future = _unary(connection, self._method).future(self._request, timeout=timeout, metadata=metadata)
+        self._cleanup.callback(future.cancel)
+        self.in_flight += 1
+        future.add_done_callback(lambda done: self._completed.put((connection, done)))
+
+    def await_next(self, limit: Optional[float]) -> Tuple[Connection, Any]:
+        """Returns the next attempt to complete. Raises queue.Empty when ``time.monotonic`` reaches a given limit."""
+        attempt = self._completed.get(timeout=None if limit is None else max(0.0, limit - time.monotonic()))
+        self.in_flight -= 1
+        return attempt
+
+    def close(self) -> None:
+        """Cancels the attempts in flight, and releases the connections."""
+        self._cleanup.close()
 
 
 class Calls:
@@ -70,39 +102,52 @@ class Calls:
     def call(self, method: Method, request: Any, timeout: Optional[float] = None) -> Any:
         """Makes a unary call and returns the reply. Raises GatewayError.
 
-        Tries each address until one responds, and divides the remaining time among the untried addresses. The request
-        must therefore be safe to repeat.
+        Tries each address until one responds, so the request must be safe to repeat. An attempt that exceeds its share
+        of the deadline keeps running beside the next attempt, because its gateway may only be slow.
         """
         deadline = time.monotonic() + (self.timeout if timeout is None else timeout)
         tried: Set[Endpoint] = set()
         failures: List[GatewayError] = []
-        while True:
-            with self.connections.preferred() as connection:
-                if connection.endpoint in tried:
-                    raise _combine_failures(failures)
+        discounted: List[GatewayError] = []  # The failures on connections that the client itself had closed.
+        current: Optional[Connection] = None  # The latest attempt's connection, until it fails or exceeds its share.
+        share_end = deadline
+        with contextlib.closing(_Attempts(method, request)) as attempts:
+            while True:
+                if current is None:
+                    is_first = not (attempts.in_flight or failures or discounted)
+                    with self.connections.preferred() as connection:
+                        if connection.endpoint not in tried and (is_first or time.monotonic() < deadline):
+                            attempts.start(connection, max(0.001, deadline - time.monotonic()))
+                            current = connection
+                            share_end = self.share(deadline, connection, tried) + time.monotonic()
+                            tried.add(connection.endpoint)
+                        elif not attempts.in_flight:
+                            raise _combine_failures(failures or discounted)
                 try:
-                    reply = _unary(connection, method)(
-                        request,
-                        timeout=self.share(deadline, connection, tried),
-                        metadata=connection.metadata(method.needs_token),
-                    )
-                except grpc.RpcError as e:
-                    was_retired = connection.is_retired
-                    failure = self.record_failure(connection, e)
-                    if failure.code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
-                        raise failure from e
-                    failure.__cause__ = e
-                    if not was_retired:  # If the client itself closed the connection, the address has not failed.
-                        tried.add(connection.endpoint)
-                        failures.append(failure)
-                    if time.monotonic() >= deadline:
-                        raise _combine_failures(failures or [failure]) from e
-                else:
-                    self.record_reply(connection, reply)
-                    return reply
+                    connection, future = attempts.await_next(None if current is None else share_end)
+                except queue.Empty:
+                    assert current is not None
+                    self.record_missed_deadline(current)
+                    current = None
+                    continue
+                error = future.exception()
+                if error is None:
+                    self.record_reply(connection, future.result())
+                    return future.result()
+                if connection is current:
+                    current = None
+                    if connection.is_retired:
+                        tried.discard(connection.endpoint)
+                    failure = self.record_failure(connection, error)
+                else:  # This attempt was recorded when it exceeded its share.
+                    failure = _explain(connection, error)
+                failure.__cause__ = error
+                if failure.code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
+                    raise failure
+                (failures if connection.endpoint in tried else discounted).append(failure)
 
     def share(self, deadline: float, connection: Connection, tried: Set[Endpoint]) -> float:
-        """Returns the seconds that an attempt on the connection may use. ``deadline`` is a ``time.monotonic`` value."""
+        """Returns the seconds to wait before trying the next address. ``deadline`` is a ``time.monotonic`` value."""
         untried = self.connections.count_untried(connection, tried, (deadline - time.monotonic()) / _MAX_SHARES)
         return max(0.001, (deadline - time.monotonic()) / min(untried, _MAX_SHARES))
 
@@ -150,17 +195,11 @@ class Calls:
 
     def record_failure(self, connection: Connection, error: grpc.RpcError) -> GatewayError:
         """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause."""
-        failure = connection.failure(error)
+        failure = _explain(connection, error)
         if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
             return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
         if failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)
-            if not connection.has_responded:
-                return GatewayError(
-                    f"gateway {connection.target} did not respond in time (DEADLINE_EXCEEDED): check that a gateway"
-                    " runs at this address and that no firewall is dropping the traffic",
-                    failure.code,
-                )
         elif failure.code == "UNAVAILABLE":
             is_transport_failure = failure.reason is None
             self.connections.fail_over_from(connection, is_dead=is_transport_failure)
@@ -185,6 +224,17 @@ class Calls:
         if fault is None:
             return failure
         return GatewayError(fault.text, failure.code, None, failure.retry_after, fault.is_transient)
+
+
+def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:
+    failure = connection.failure(error)
+    if failure.code != "DEADLINE_EXCEEDED" or connection.has_responded:
+        return failure
+    return GatewayError(
+        f"gateway {connection.target} did not respond in time (DEADLINE_EXCEEDED): check that a gateway runs at this"
+        " address and that no firewall is dropping the traffic",
+        failure.code,
+    )
 
 
 def _unary(connection: Connection, method: Method) -> Any:

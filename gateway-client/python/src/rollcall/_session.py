@@ -102,7 +102,6 @@ class NodeSession:
         self._on_end = on_end
         self._heartbeats = HeartbeatSender(calls, self._on_stream_broken)
         self._incarnation = _fresh_incarnation()
-        self._in_doubt = False  # True if a registration may have succeeded although its reply was lost.
         self._registration: Optional[Registration] = None
         self._latest_revision: Optional[Revision] = None
         self._state = SessionState.REJOINING
@@ -231,7 +230,7 @@ class NodeSession:
                 previous.metadata if metadata is None else metadata,
             )
             try:
-                updated = self._register(self._calls.timeout)
+                updated = self._send_registration(self._calls.timeout)
             except BaseException as e:
                 if not (isinstance(e, GatewayError) and e.is_transient) or _refuses_description(e):
                     self._description = previous
@@ -401,7 +400,6 @@ class NodeSession:
         if membership_is_void:
             self._member_of_epoch = 0
         self._incarnation = _fresh_incarnation()
-        self._in_doubt = False
         if self._transition_to(SessionState.REJOINING):
             _log.info("The registration of node %s is no longer valid; registering again", self._node_id)
             self._rejoin()
@@ -419,6 +417,14 @@ class NodeSession:
         self._on_registered(registration)
 
     def _register(self, timeout: float) -> Registration:
+        try:
+            return self._send_registration(timeout)
+        except GatewayError as e:
+            if e.code == "FAILED_PRECONDITION":
+                return self._resolve_in_doubt(e, timeout)
+            raise
+
+    def _send_registration(self, timeout: float) -> Registration:
         request = pb.RegisterNodeRequest(
             node_id=self._node_id,
             ip_address=self._description.address[0],
@@ -428,14 +434,7 @@ class NodeSession:
             incarnation=self._incarnation,
             member_of_epoch=self._member_of_epoch,
         )
-        try:
-            reply = self._calls.call(REGISTER_NODE, request, timeout)
-        except GatewayError as e:
-            if self._in_doubt and e.code == "FAILED_PRECONDITION":
-                return self._resolve_in_doubt(e, timeout)
-            self._in_doubt = self._in_doubt or e.is_transient
-            raise
-        self._in_doubt = False
+        reply = self._calls.call(REGISTER_NODE, request, timeout)
         self._accepted_description = self._description
         return Registration.of(request.incarnation, reply)
 
@@ -448,14 +447,13 @@ class NodeSession:
         (incarnation).
         """
         reply = self._calls.call(HEARTBEAT, self._heartbeat_request(), self._call_timeout())
-        self._in_doubt = False
         if reply.ended in (pb.REPLACED, pb.REMOVED):
             self._on_heartbeat_refused(reply)
             raise refusal
         if reply.ended == pb.RESET or self._is_newer_epoch(Revision.of(reply)):
             self._member_of_epoch = 0
         self._incarnation = _fresh_incarnation()
-        return self._register(timeout)
+        return self._send_registration(timeout)
 
     def _heartbeat_request(self) -> pb.HeartbeatRequest:
         return pb.HeartbeatRequest(node_id=self._node_id, incarnation=self._incarnation)

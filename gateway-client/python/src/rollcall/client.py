@@ -37,7 +37,8 @@ class GatewayClient:
     ``credentials`` is a directory with ``cert.pem``, ``key.pem``, ``ca.pem`` and ``token.jwt``, or a
     :class:`Credentials` object. The files are reloaded when they change. ``server_name`` is the name in the gateway's
     certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline of each
-    call in seconds (0.1 to 300), including failover. If there are several addresses, each attempt gets a share of it.
+    call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that time, the
+    next address is tried too.
 
     This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
     or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.

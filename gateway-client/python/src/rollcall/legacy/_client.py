@@ -100,8 +100,7 @@ class GRPCGatewayClient:
                 is_last = attempt >= self.max_retry_attempts or not getattr(e, "is_transient", False)
                 _log.warning("%s failed%s: %s", operation, "" if is_last else "; retrying", e)
                 if is_last:
-                    if self.on_connection_lost is not None:
-                        self.on_connection_lost(e)
+                    _notify(self.on_connection_lost, e)
                     raise
             time.sleep(delay)
             delay = min(_MAX_BACKOFF, delay * 2)
@@ -157,8 +156,7 @@ class GRPCGatewayClient:
                 lambda: self._register_or_update(node_id, (ip_address, port), capabilities, metadata),
             )
         except FAILURES as e:
-            if self.on_registration_failure is not None:
-                self.on_registration_failure(str(e))
+            _notify(self.on_registration_failure, str(e))
             raise
         self.node_id = node_id
         self.is_registered = True
@@ -172,9 +170,8 @@ class GRPCGatewayClient:
             "nodes": [_node(node) for node in registration.members],
             "leader": _node_or_none(registration.leader),
         }
-        if self.on_registration_success is not None:
-            # The keys of `result` match the field names of RegisterNodeResponse, so they can be keyword arguments.
-            self.on_registration_success(pb.RegisterNodeResponse(**result))
+        # The keys of `result` match the field names of RegisterNodeResponse, so they can be keyword arguments.
+        _notify(self.on_registration_success, pb.RegisterNodeResponse(**result))
         return result
 
     def _register_or_update(
@@ -217,8 +214,7 @@ class GRPCGatewayClient:
             acknowledged = session.heartbeat()
         except FAILURES as e:
             _log.warning("The heartbeat failed: %s", e)
-            if self.on_heartbeat_failure is not None:
-                self.on_heartbeat_failure(str(e))
+            _notify(self.on_heartbeat_failure, str(e))
             return None
         return {
             "status": "acknowledged" if acknowledged else "not_found",
@@ -284,11 +280,9 @@ class _LegacyListener(SessionListener):
 
     def connection_lost(self, cause: Exception) -> None:
         try:
-            if self._owner.on_heartbeat_failure is not None:
-                self._owner.on_heartbeat_failure(str(cause))
-        finally:  # The second callback runs even if the first one raises.
-            if self._owner.on_connection_lost is not None:
-                self._owner.on_connection_lost(cause)
+            _notify(self._owner.on_heartbeat_failure, str(cause))
+        finally:  # The second callback runs even if the first one calls sys.exit.
+            _notify(self._owner.on_connection_lost, cause)
 
     def replaced(self) -> None:
         self._on_session_end("another process registered as this node")
@@ -299,8 +293,16 @@ class _LegacyListener(SessionListener):
     def _on_session_end(self, cause: str) -> None:
         self._owner.is_registered = False
         self._owner.heartbeat_running = False
-        if self._owner.on_heartbeat_failure is not None:
-            self._owner.on_heartbeat_failure(cause)
+        _notify(self._owner.on_heartbeat_failure, cause)
+
+
+def _notify(callback: Optional[Callable[[T], None]], argument: T) -> None:
+    """Runs the callback if it is set. Its exceptions are logged, so that they are not mistaken for a failed request."""
+    if callback is not None:
+        try:
+            callback(argument)
+        except Exception:  # pylint: disable=broad-except
+            _log.exception("A callback raised an exception, which the client ignores")
 
 
 def _node(node: Node) -> Dict[str, Any]:

@@ -63,8 +63,9 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. If there are
-     * several addresses, each attempt gets a share of this time. The range is 100 ms to 5 min, and the default is 10 s.
+     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. If an address
+     * does not respond within its share of this time, the next address is tried too. The range is 100 ms to 5 min,
+     * and the default is 10 s.
      */
     public GatewayClientBuilder deadline(Duration deadline) {
         this.limits = new CallLimits(deadline, limits.maxMessageBytes());

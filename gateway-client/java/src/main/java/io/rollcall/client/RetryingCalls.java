@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes gateway calls with a deadline, and retries at the next address if the current address is unavailable or does
+ * Makes gateway calls with a deadline, and also tries the next address if the current address is unavailable or does
  * not respond within its share of the deadline. Every request must be safe to repeat. A registration is, because it
  * carries a session id (the incarnation) that lets the gateway recognize a repeat. Calls block the calling thread, and
  * interrupting the thread cancels the call.
@@ -36,7 +37,7 @@ final class RetryingCalls {
 
     private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
 
-    /** An attempt gets at least a third of the remaining time, however many addresses there are. */
+    /** An address's share is at least a third of the remaining time, however many addresses there are. */
     private static final int MAX_SHARES = 3;
 
     private final ChannelPool pool;
@@ -71,7 +72,8 @@ final class RetryingCalls {
     }
 
     /**
-     * Makes a unary call, trying each address in turn. The remaining time is divided among the untried addresses.
+     * Makes a unary call, trying each address in turn. An attempt that exceeds its share of the deadline keeps running
+     * beside the next attempt, because its gateway may only be slow. The first response completes the call.
      *
      * @param timeout how long to wait for the response. If the client's configured deadline is shorter, the deadline
      *     applies instead.
@@ -82,42 +84,63 @@ final class RetryingCalls {
         Deadline deadline = Deadline.after(deadline(timeout).toNanos(), TimeUnit.NANOSECONDS);
         Set<Target> tried = new HashSet<>();
         @Nullable GatewayException bestFailure = null;
-        while (true) {
-            ServerChannel server = pool.preferred();
-            if (bestFailure != null && (deadline.isExpired() || tried.contains(server.target()))) {
-                throw bestFailure;
-            }
-            CallOptions bounded = CallOptions.DEFAULT.withDeadlineAfter(
-                    share(deadline, server, tried).toNanos(), TimeUnit.NANOSECONDS);
-            CallOptions options = needsToken(method) ? withToken(bounded, server) : bounded;
-            try {
-                R reply = ClientCalls.blockingUnaryCall(server.channel(), method, options, request);
-                recordResponse(server, reply);
-                return reply;
-            } catch (StatusRuntimeException e) {
-                Status.Code code = e.getStatus().getCode();
-                GatewayException failure = server.describe(e);
-                // If another thread shut down (retired) the channel just before this call, the failure does not mean
-                // that the gateway is unavailable. Do not count such a failure as an attempt.
-                boolean isInconclusive = code == Status.Code.UNAVAILABLE
-                        && server.isRetired()
-                        && failure.retryAfter().isEmpty();
-                recordFailure(server, code);
-                if (!needsFailover(code)) {
-                    throw failure;
+        // The address of the latest attempt, until that attempt fails or exceeds its share.
+        @Nullable ServerChannel current = null;
+        Deadline shareEnd = deadline;
+        try (Attempts<Q, R> attempts = new Attempts<>(method, request)) {
+            while (true) {
+                if (current == null) {
+                    ServerChannel next = pool.preferred();
+                    boolean isFirst = bestFailure == null && attempts.isEmpty();
+                    if ((isFirst || !deadline.isExpired()) && !tried.contains(next.target())) {
+                        CallOptions options = CallOptions.DEFAULT.withDeadline(deadline);
+                        attempts.start(next, needsToken(method) ? withToken(options, next) : options);
+                        current = next;
+                        shareEnd = shareEnd(deadline, next, tried);
+                        tried.add(next.target());
+                    } else if (attempts.isEmpty()) {
+                        throw Objects.requireNonNull(bestFailure);
+                    }
                 }
-                bestFailure = bestFailure == null ? failure : GatewayException.preferredForRetry(bestFailure, failure);
-                if (!isInconclusive) {
-                    tried.add(server.target());
+                Attempts.Attempt<R> attempt = attempts.awaitNext(current == null ? null : shareEnd);
+                if (attempt == null) {
+                    recordFailure(Objects.requireNonNull(current), Status.Code.DEADLINE_EXCEEDED);
+                    current = null;
+                    continue;
+                }
+                ServerChannel server = attempt.server();
+                try {
+                    R reply = attempt.reply();
+                    recordResponse(server, reply);
+                    return reply;
+                } catch (StatusRuntimeException e) {
+                    Status.Code code = e.getStatus().getCode();
+                    GatewayException failure = server.describe(e);
+                    if (server == current) { // An earlier attempt was recorded when it exceeded its share.
+                        current = null;
+                        // If another thread shut down (retired) the channel just before this call, the failure does not
+                        // mean that the gateway is unavailable. Do not count such a failure as an attempt.
+                        if (code == Status.Code.UNAVAILABLE
+                                && server.isRetired()
+                                && failure.retryAfter().isEmpty()) {
+                            tried.remove(server.target());
+                        }
+                        recordFailure(server, code);
+                    }
+                    if (!needsFailover(code)) {
+                        throw failure;
+                    }
+                    bestFailure =
+                            bestFailure == null ? failure : GatewayException.preferredForRetry(bestFailure, failure);
                 }
             }
         }
     }
 
-    /** Returns the part of the remaining time that an attempt at {@code server} may use. */
-    private Duration share(Deadline deadline, ServerChannel server, Set<Target> tried) {
+    /** Returns the time at which to try the next address if {@code server} has not responded. */
+    private Deadline shareEnd(Deadline deadline, ServerChannel server, Set<Target> tried) {
         int untried = pool.countUntried(server, tried, remaining(deadline).dividedBy(MAX_SHARES));
-        return remaining(deadline).dividedBy(Math.min(untried, MAX_SHARES));
+        return Deadline.after(remaining(deadline).toNanos() / Math.min(untried, MAX_SHARES), TimeUnit.NANOSECONDS);
     }
 
     private static Duration remaining(Deadline deadline) {
@@ -126,7 +149,8 @@ final class RetryingCalls {
 
     /** Returns the share of the client's deadline that a call would give to the preferred address. */
     Duration firstAttemptTimeout() {
-        return share(Deadline.after(deadline().toNanos(), TimeUnit.NANOSECONDS), pool.preferred(), Set.of());
+        return remaining(
+                shareEnd(Deadline.after(deadline().toNanos(), TimeUnit.NANOSECONDS), pool.preferred(), Set.of()));
     }
 
     /** Returns the client's deadline. */

@@ -67,11 +67,6 @@ final class SessionLoop {
     private volatile long incarnation;
     private volatile long memberOfEpoch;
     /**
-     * True after a registration attempt failed with an unknown outcome. The gateway may have registered the current
-     * session id (incarnation) even though no response arrived.
-     */
-    private boolean inDoubt;
-    /**
      * The earliest time at which the next call may be made, as a {@link SessionScheduler#nanoTime} value. It is set
      * when the gateway requests a retry delay. Guarded by {@code this}.
      */
@@ -251,7 +246,6 @@ final class SessionLoop {
             memberOfEpoch = 0;
         }
         incarnation = freshIncarnation();
-        inDoubt = false;
         if (transitionTo(SessionState.REJOINING)) {
             log.info("The registration of node {} is no longer valid; registering again", nodeId);
             rejoin();
@@ -275,19 +269,21 @@ final class SessionLoop {
     }
 
     private Registration attemptRegistration(Duration timeout) {
-        RegisterNodeRequest request = registrationRequest();
         try {
-            RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
-            inDoubt = false;
-            acceptedDescription = description;
-            return Registration.of(request.getIncarnation(), reply);
+            return sendRegistration(timeout);
         } catch (GatewayException e) {
-            if (inDoubt && e.hasCode(Status.Code.FAILED_PRECONDITION)) {
+            if (e.hasCode(Status.Code.FAILED_PRECONDITION)) {
                 return resolveInDoubt(e, timeout);
             }
-            inDoubt |= e.isTransient();
             throw e;
         }
+    }
+
+    private Registration sendRegistration(Duration timeout) {
+        RegisterNodeRequest request = registrationRequest();
+        RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
+        acceptedDescription = description;
+        return Registration.of(request.getIncarnation(), reply);
     }
 
     /**
@@ -300,7 +296,6 @@ final class SessionLoop {
      */
     private Registration resolveInDoubt(GatewayException refusal, Duration timeout) {
         HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
-        inDoubt = false;
         SessionEnd cause = reply.getEnded();
         if (cause == SessionEnd.REPLACED || cause == SessionEnd.REMOVED) {
             handleNotFound(reply);
@@ -310,7 +305,7 @@ final class SessionLoop {
             memberOfEpoch = 0;
         }
         incarnation = freshIncarnation();
-        return attemptRegistration(timeout);
+        return sendRegistration(timeout);
     }
 
     private RegisterNodeRequest registrationRequest() {
@@ -351,10 +346,7 @@ final class SessionLoop {
     }
 
     private Registration sendUpdate() {
-        RegisterNodeRequest request = registrationRequest();
-        Registration updated = Registration.of(
-                request.getIncarnation(), calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request));
-        acceptedDescription = description;
+        Registration updated = sendRegistration(calls.deadline());
         if (hasEpochEnded(updated.revision())) {
             scheduleStep(Duration.ZERO); // Send a heartbeat now. Its response triggers a registration in the new epoch.
         } else {

@@ -43,6 +43,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -236,22 +237,9 @@ class SharedCasesTest {
     @ParameterizedTest
     @SharedCases("unresponsive-addresses")
     void firstOperation_withAnUnresponsiveAddress_succeeds(String operation, String addresses) throws IOException {
-        Map<Target, List<Target>> hosts = new LinkedHashMap<>();
-        for (String host : addresses.split(", ", -1)) {
-            List<HostPort> endpoints = new ArrayList<>();
-            for (String kind : host.split(" \\+ ", -1)) {
-                endpoints.add(new HostPort("127.0.0.1", listen(kind)));
-            }
-            // The addresses differ in their ports, because not every system has several loopback addresses. The name
-            // leads gRPC to the first address.
-            HostPort name = new HostPort("localhost", endpoints.get(0).port());
-            hosts.put(
-                    new Target(name),
-                    endpoints.stream().map(ip -> new Target(name, ip)).toList());
-        }
         // A short deadline keeps the test fast. If the machine is too slow for it, a new client gets a longer one.
         for (Duration deadline = Duration.ofMillis(200); ; deadline = deadline.multipliedBy(3)) {
-            try (GatewayClient client = clientOf(hosts, deadline, operation.equals("write"))) {
+            try (GatewayClient client = clientOf(hosts(addresses, deadline), deadline, operation.equals("write"))) {
                 perform(operation, client);
                 return;
             } catch (GatewayException e) {
@@ -262,7 +250,24 @@ class SharedCasesTest {
         }
     }
 
-    private int listen(String kind) throws IOException {
+    private Map<Target, List<Target>> hosts(String addresses, Duration deadline) throws IOException {
+        Map<Target, List<Target>> hosts = new LinkedHashMap<>();
+        for (String host : addresses.split(", ", -1)) {
+            List<HostPort> endpoints = new ArrayList<>();
+            for (String kind : host.split(" \\+ ", -1)) {
+                endpoints.add(new HostPort("127.0.0.1", listen(kind, deadline)));
+            }
+            // The addresses differ in their ports, because not every system has several loopback addresses. The name
+            // leads gRPC to the first address.
+            HostPort name = new HostPort("localhost", endpoints.get(0).port());
+            hosts.put(
+                    new Target(name),
+                    endpoints.stream().map(ip -> new Target(name, ip)).toList());
+        }
+        return hosts;
+    }
+
+    private int listen(String kind, Duration deadline) throws IOException {
         if (kind.equals("silent")) {
             return closeLater(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()))
                     .getLocalPort();
@@ -271,6 +276,7 @@ class SharedCasesTest {
         switch (kind) {
             case "stalled" -> gateway.stall();
             case "refusing" -> gateway.fail();
+            case "slow" -> gateway.delay(deadline.multipliedBy(7).dividedBy(10));
             default -> assertThat(kind).isEqualTo("ok");
         }
         return gateway.port();
@@ -373,13 +379,27 @@ class SharedCasesTest {
 
     @ParameterizedTest
     @SharedCases("lost-first-replies")
-    void firstRegistration_whoseSessionEndsBeforeTheRetry(String event, String outcome) {
+    void firstRegistration_whoseSessionEndsBeforeTheRetry(String event, int addresses, String outcome) {
         FakeGateway gateway = closeLater(FakeGateway.start());
-        GatewayClient client = closeLater(gateway.client(7));
         gateway.loseRegistrationReplies(1);
         Map<String, IntConsumer> events =
                 Map.of("expired", gateway::expire, "replaced", gateway::replace, "removed", gateway::remove);
-        scheduler.whileSleeping(() -> events.get(event).accept(7));
+        AtomicInteger calls = new AtomicInteger();
+        GatewayClient client = closeLater(GatewayClient.builder()
+                .targets(List.of("127.0.0.1:" + gateway.port(), "localhost:" + gateway.port())
+                        .subList(0, addresses))
+                .plaintextForTests(7)
+                .intercept(new ClientInterceptor() {
+                    @Override
+                    public <Q, R> ClientCall<Q, R> interceptCall(
+                            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                        if (calls.incrementAndGet() == 2) {
+                            events.get(event).accept(7);
+                        }
+                        return next.newCall(method, options);
+                    }
+                })
+                .build());
 
         GatewayException refusal = catchThrowableOfType(
                 GatewayException.class,
