@@ -100,8 +100,12 @@ final class AttentionRules {
                 .filter(lockout -> state.live(NodeId.of(lockout.getKey())).isEmpty())
                 .map(Map.Entry::getValue)
                 .toList();
-        return refusals.isEmpty()
-                ? "restart the failed nodes, or remove them if they are permanently gone"
+        if (refusals.isEmpty()) {
+            return "restart the failed nodes, or remove them if they are permanently gone";
+        }
+        return refusals.size() < state.failed()
+                ? lockoutRemedy(refusals)
+                        + "; restart the other failed nodes, or remove them if they are permanently gone"
                 : lockoutRemedy(refusals);
     }
 
@@ -115,6 +119,7 @@ final class AttentionRules {
                         + first.remedy();
     }
 
+    /** Refused credentials count as the cause only if they explain at least half of the unresponsive nodes. */
     private static Issue ofMassFailure(MassFailure failure, Collection<GatewayEvent> lockouts) {
         return new Issue(
                 Severity.PROBLEM,
@@ -125,7 +130,7 @@ final class AttentionRules {
                         + failure.overdue()
                         + " of them have exceeded node-timeout; because the cause may be a network"
                         + " failure, the gateway expires only 1% of the namespace's nodes at a time",
-                lockouts.isEmpty()
+                2 * lockouts.size() < failure.unresponsive()
                         ? "first check the network between these nodes and the gateway, then the nodes themselves"
                         : lockoutRemedy(lockouts));
     }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventId;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.StoreHealth;
@@ -12,6 +15,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AttentionRulesTest {
@@ -48,6 +55,61 @@ class AttentionRulesTest {
                     assertThat(attention.since()).isEqualTo(NOW);
                     assertThat(attention.toString()).contains("free up space");
                 });
+    }
+
+    @Test
+    void t5_theAdviceForAMassFailure_followsTheCauseOfMostFailures() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        IntStream.rangeClosed(1, 6).forEach(node -> alpha.register(node, node));
+        Optional<MassFailure> failure = Optional.of(new MassFailure(NOW, 6, 6, 0));
+        assertThat(remedy(alpha, failure)).startsWith("first check the network");
+        assertThat(remedy(alpha, failure, 2)).startsWith("first check the network");
+        assertThat(remedy(alpha, failure, 2, 3, 4, 5))
+                .contains("credentials of 4 nodes", "node 2 (TOKEN_EXPIRED): renew the token")
+                .doesNotContain("network");
+    }
+
+    @Test
+    void theAdviceForFailedNodes_coversEachCause() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        IntStream.rangeClosed(1, 3).forEach(node -> alpha.register(node, node));
+        alpha.report(1, 1, 1, 1);
+        alpha.expire(2);
+        alpha.expire(3);
+        assertThat(remedy(alpha, Optional.empty(), 1)).startsWith("restart the failed nodes");
+        assertThat(remedy(alpha, Optional.empty(), 2)).contains("node 2 (TOKEN_EXPIRED)", "restart the other");
+        assertThat(remedy(alpha, Optional.empty(), 2, 3))
+                .contains("credentials of 2 nodes")
+                .doesNotContain("restart");
+    }
+
+    /** Returns the remedy for the namespace's only issue, after the gateway has refused the given nodes' tokens. */
+    private static String remedy(SynchronousNamespace namespace, Optional<MassFailure> failure, int... lockedOut) {
+        Map<Integer, GatewayEvent> lockouts = new TreeMap<>();
+        IntStream.of(lockedOut).forEach(node -> lockouts.put(node, expiredToken(node)));
+        List<Issue> issues = AttentionRules.of(namespace.state(), failure, Optional.empty(), List.of(), lockouts);
+        assertThat(issues).hasSize(1);
+        return issues.get(0).remedy();
+    }
+
+    private static GatewayEvent expiredToken(int node) {
+        return new GatewayEvent(
+                new EventId("alpha", node),
+                OptionalLong.empty(),
+                NOW,
+                EventKind.REFUSAL,
+                "alpha",
+                "",
+                List.of(),
+                "",
+                "",
+                "",
+                "",
+                "TOKEN_EXPIRED",
+                "TOKEN_EXPIRED",
+                "",
+                "renew the token",
+                OptionalInt.of(node));
     }
 
     @Test
