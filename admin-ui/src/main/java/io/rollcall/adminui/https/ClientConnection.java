@@ -20,7 +20,6 @@ final class ClientConnection {
     private long lastActivity;
 
     ClientConnection(Connection connection, String network, long now) {
-
         this.connection = connection;
         this.network = network;
         this.address = String.valueOf(connection.getEndPoint().getRemoteSocketAddress());
@@ -68,11 +67,6 @@ final class ClientConnection {
 
     String network() {
         return network;
-    }
-
-    /** Returns the time at which a request last began or completed, in nanoseconds on the monotonic clock. */
-    long lastActivity() {
-        return lastActivity;
     }
 
     /**

@@ -6,13 +6,14 @@ import io.rollcall.adminui.limits.SharedPool;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.ServerConnector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A network is one IPv4 address or one IPv6 /64 prefix. New connections are never refused. Instead, the connection
  * that has been idle longest is evicted, so a client that completes its request promptly is served regardless of how
- * many others stall. Connections with many pending requests are evicted first, and a connection is never evicted while
+ * many others stall. Connections with many pending requests are evicted first, and no other connection is evicted while
  * its request is being processed.
  *
  * <p>The trusted connections are divided among users and namespaces. A connection loses that status while it has many
@@ -45,8 +46,7 @@ final class ConnectionLimiter implements Connection.Listener {
     private final SharedPool trusted;
     private final Ticker ticker;
     private final Map<Connection, ClientConnection> open = new HashMap<>();
-    private final Map<String, Integer> weightByNetwork = new HashMap<>();
-    private int totalWeight;
+    private final UntrustedConnections untrusted;
 
     private long closedCount;
     private long lastLogTime;
@@ -55,8 +55,21 @@ final class ConnectionLimiter implements Connection.Listener {
         this.limits = limits;
         this.trusted =
                 new SharedPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_NAMESPACE, limits.maxTrusted());
+        this.untrusted = new UntrustedConnections(limits);
         this.ticker = ticker;
         this.lastLogTime = ticker.read() - LOG_INTERVAL.toNanos();
+    }
+
+    /**
+     * Makes the connector report its connections to this limiter. If a flood arrives faster than connections are
+     * evicted, the connector stops accepting until it has caught up. Sockets would otherwise accumulate without bound.
+     */
+    void attachTo(ServerConnector connector) {
+        connector.addBean(this);
+        int maxTracked = limits.maxTotal() + limits.maxTrusted();
+        // The margin covers the connections that exceed both limits: those of administrators and metrics scrapers, and
+        // those that are being served.
+        connector.addBean(new NetworkConnectionLimit(maxTracked + maxTracked / 5, connector));
     }
 
     /**
@@ -71,7 +84,7 @@ final class ConnectionLimiter implements Connection.Listener {
             ClientConnection client = new ClientConnection(connection, network, ticker.read());
             synchronized (this) {
                 open.put(connection, client);
-                addWeight(client, 1);
+                untrusted.add(client);
             }
             evictIfOverLimit(client);
         }
@@ -93,10 +106,10 @@ final class ConnectionLimiter implements Connection.Listener {
             if (client == null) {
                 return Optional.empty();
             }
-            addWeight(client, -client.weight());
+            untrusted.remove(client);
             client.begin(pending, ticker.read());
             updateTrust(client, pending.caller());
-            addWeight(client, client.weight());
+            untrusted.add(client);
         }
         evictIfOverLimit(client);
         return Optional.of(client);
@@ -118,8 +131,9 @@ final class ConnectionLimiter implements Connection.Listener {
     /** Records that the request has completed, successfully or not. */
     synchronized void end(ClientConnection client, PendingRequest pending) {
         if (client.isOpen()) {
-            addWeight(client, -1);
+            untrusted.remove(client);
             client.end(pending, ticker.read());
+            untrusted.add(client);
         }
     }
 
@@ -136,16 +150,9 @@ final class ConnectionLimiter implements Connection.Listener {
         timedOut.forEach(this::close);
     }
 
-    private void addWeight(ClientConnection client, int delta) {
-        if (!client.isTrusted()) {
-            totalWeight += delta;
-            weightByNetwork.merge(client.network(), delta, (a, b) -> a + b == 0 ? null : a + b);
-        }
-    }
-
     private void remove(ClientConnection client) {
         open.remove(client.connection());
-        addWeight(client, -client.weight());
+        untrusted.remove(client);
         client.distrust();
         client.markClosed();
     }
@@ -153,31 +160,12 @@ final class ConnectionLimiter implements Connection.Listener {
     private void evictIfOverLimit(ClientConnection newest) {
         Optional<ClientConnection> victim;
         synchronized (this) {
-            if (weightByNetwork.getOrDefault(newest.network(), 0) > limits.maxPerNetwork()) {
-                victim = evictionCandidate(newest.network());
-            } else if (totalWeight > limits.maxTotal()) {
-                victim = evictionCandidate(weightByNetwork.entrySet().stream()
-                        .max(Map.Entry.comparingByValue())
-                        .orElseThrow()
-                        .getKey());
-            } else {
-                return;
-            }
+            victim = untrusted.evictionCandidate(newest.network());
             // Remove the evicted connection from the count now, without waiting for Jetty to call onClosed(), so that
             // the next connection can be admitted immediately.
             victim.ifPresent(this::remove);
         }
         victim.ifPresent(this::close);
-    }
-
-    private Optional<ClientConnection> evictionCandidate(String network) {
-        return open.values().stream()
-                .filter(client -> !client.isTrusted()
-                        && !client.isBeingServed()
-                        && client.network().equals(network))
-                .min(Comparator.comparing(ClientConnection::hasManyRequests)
-                        .reversed()
-                        .thenComparingLong(ClientConnection::lastActivity));
     }
 
     /**

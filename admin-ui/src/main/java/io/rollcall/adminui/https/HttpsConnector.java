@@ -178,7 +178,7 @@ public final class HttpsConnector {
         connector.setPort(port);
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         connector.setAcceptQueueSize(BACKLOG);
-        connector.addBean(connections);
+        connections.attachTo(connector);
         return connector;
     }
 }

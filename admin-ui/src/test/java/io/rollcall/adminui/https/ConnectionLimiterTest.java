@@ -152,6 +152,33 @@ class ConnectionLimiterTest {
     }
 
     @Test
+    void i4_connectionsWithManyRequests_cannotDisplaceAProbe_byKeepingTheServerBusy() throws Exception {
+        Duration timeout = Duration.ofMinutes(1);
+        ConnectionLimiter limiter =
+                new ConnectionLimiter(new ClientLimits(100, 20, 2, timeout, timeout, timeout, timeout), ticker);
+        Socket busy = new Socket("192.0.2.1");
+        limiter.onOpened(busy.connection);
+        for (int i = 0; i < 19; i++) {
+            PendingRequest request = new PendingRequest(Caller.ANONYMOUS, ticker.read());
+            limiter.begin(busy.connection, request);
+            limiter.enter(request, Stage.HANDLING);
+        }
+        Socket probe = new Socket("192.0.2.1");
+        limiter.onOpened(probe.connection);
+        assertThat(areOpen(List.of(busy, probe))).containsExactly(false, true);
+    }
+
+    @Test
+    void aCompletedRequest_makesItsConnectionTheLastToBeEvicted() throws Exception {
+        List<Socket> sockets = open("192.0.2.1", 2);
+        ticker.advance(Duration.ofMillis(1));
+        PendingRequest request = new PendingRequest(Caller.ANONYMOUS, ticker.read());
+        connections.end(connections.begin(sockets.get(0).connection, request).orElseThrow(), request);
+        open("192.0.2.1", 3);
+        assertThat(areOpen(sockets)).containsExactly(true, false);
+    }
+
+    @Test
     void i4_oneTenant_cannotTakeAllTrustedConnections() throws Exception {
         List<Socket> sockets = open("192.0.2.1", 3);
         List<Caller> callers = List.of(Caller.in("alpha", "ann"), Caller.in("alpha", "abe"), Caller.in("beta", "bob"));
