@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *  a connection opens        ──► it counts against the limit of its network and against the total limit
- *  a limit is exceeded       ──► a connection of that network (for the total limit, the busiest network) is evicted
+ *  a limit is exceeded       ──► a connection of that network (for the total, usually the busiest one) is evicted
  *  the client authenticates  ──► its connection is trusted: it is no longer counted and is never evicted
  *  every second              ──► connections that are too slow to send a request or read a response are closed
  * </pre>

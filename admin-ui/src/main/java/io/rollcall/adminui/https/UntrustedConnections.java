@@ -10,11 +10,15 @@ import java.util.Set;
 
 /**
  * The connections that count against the connection limits, grouped by network and kept in the order of eviction.
- * During a flood, every new connection evicts another, so choosing one must not require a scan of all connections.
+ * During a flood, every new connection evicts another, so choosing one must be cheap.
  * Guarded by the lock of {@link ConnectionLimiter}.
  */
 final class UntrustedConnections {
+    /** A network whose share of the total limit is at most 1/50 is not singled out, even if it is the busiest. */
+    private static final int SMALL_SHARE_DIVISOR = 50;
+
     private final ClientLimits limits;
+    private final Set<ClientConnection> all = new LinkedHashSet<>();
     private final Map<String, Group> byNetwork = new HashMap<>();
     private int totalWeight;
 
@@ -30,6 +34,7 @@ final class UntrustedConnections {
         if (!client.isTrusted()) {
             Group group = byNetwork.computeIfAbsent(client.network(), network -> new Group());
             group.queueFor(client).add(client);
+            all.add(client);
             group.weight += client.weight();
             totalWeight += client.weight();
         }
@@ -38,6 +43,7 @@ final class UntrustedConnections {
     void remove(ClientConnection client) {
         Group group = byNetwork.get(client.network());
         if (group != null && group.queueFor(client).remove(client)) {
+            all.remove(client);
             group.weight -= client.weight();
             totalWeight -= client.weight();
             if (group.weight == 0) {
@@ -52,11 +58,18 @@ final class UntrustedConnections {
         if (group != null && group.weight > limits.maxPerNetwork()) {
             return group.evictionCandidate();
         }
-        if (totalWeight > limits.maxTotal()) {
-            return Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight))
-                    .evictionCandidate();
+        if (totalWeight <= limits.maxTotal()) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        // If a flood is spread over many networks, an ordinary client becomes the busiest just by sending a request.
+        Group busiest = Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight));
+        return busiest.weight > limits.maxTotal() / SMALL_SHARE_DIVISOR
+                ? busiest.evictionCandidate()
+                : longestIdle(all);
+    }
+
+    private static Optional<ClientConnection> longestIdle(Set<ClientConnection> connections) {
+        return connections.stream().filter(client -> !client.isBeingServed()).findFirst();
     }
 
     /** The connections of one network. In both sets, the connection that has been idle longest comes first. */
@@ -74,9 +87,7 @@ final class UntrustedConnections {
          * otherwise fill the network's limit, and each new connection, such as a health probe's, would evict itself.
          */
         Optional<ClientConnection> evictionCandidate() {
-            return withManyRequests.stream().findFirst().or(() -> others.stream()
-                    .filter(client -> !client.isBeingServed())
-                    .findFirst());
+            return withManyRequests.stream().findFirst().or(() -> longestIdle(others));
         }
     }
 }

@@ -169,6 +169,21 @@ class ConnectionLimiterTest {
     }
 
     @Test
+    void i4_aFloodFromManyNetworks_losesItsOldestConnections_andNotAProbe() throws Exception {
+        Duration timeout = Duration.ofMinutes(1);
+        ConnectionLimiter limiter =
+                new ConnectionLimiter(new ClientLimits(100, 60, 2, timeout, timeout, timeout, timeout), ticker);
+        List<Socket> sockets = new ArrayList<>();
+        for (int host = 0; host < 100; host++) {
+            sockets.add(new Socket("192.0.2." + host));
+            limiter.onOpened(sockets.get(host).connection);
+        }
+        Socket probe = sockets.get(99);
+        limiter.begin(probe.connection, new PendingRequest(Caller.PROBE, ticker.read()));
+        assertThat(areOpen(List.of(sockets.get(0), probe))).containsExactly(false, true);
+    }
+
+    @Test
     void aCompletedRequest_makesItsConnectionTheLastToBeEvicted() throws Exception {
         List<Socket> sockets = open("192.0.2.1", 2);
         ticker.advance(Duration.ofMillis(1));
