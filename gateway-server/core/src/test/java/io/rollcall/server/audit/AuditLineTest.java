@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the line format, which third parties must be able to verify without Rollcall. */
@@ -32,13 +33,22 @@ class AuditLineTest {
     @Test
     void hostileText_cannotEscapeItsLineOrField() throws Exception {
         String hostile = "a\n{\"seq\":1}\r\u0000\u001b[2J\u202e\"\\,\"prev\":\"\ud800é";
-        String line =
-                AuditLine.format(ChainHead.NONE, LogDirectory.event(hostile).fields());
+        // An event replaces control characters, so pass the fields directly to test the format's own escaping.
+        String line = AuditLine.format(ChainHead.NONE, Map.of("word", hostile));
         assertThat(line.indexOf('\n')).isEqualTo(line.length() - 1);
         assertThat(line.strip().chars()).allMatch(character -> character >= ' ' && character < 127);
         JsonNode read = new ObjectMapper().readTree(line);
         assertThat(read.get("word").asText()).isEqualTo(hostile);
         assertThat(AuditLine.parse(line.strip()).orElseThrow().isHashValid()).isTrue();
+    }
+
+    @Test
+    void anEvent_replacesControlCharacters() {
+        assertThat(LogDirectory.event("a\u001b[2J\nb").fields().get("word"))
+                .asString()
+                .startsWith("a")
+                .endsWith("b")
+                .doesNotContain("\u001b", "\n");
     }
 
     @Test
