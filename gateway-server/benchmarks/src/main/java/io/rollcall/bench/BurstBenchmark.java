@@ -189,7 +189,7 @@ final class BurstBenchmark {
             URI uri = URI.create("https://localhost:" + gateway.consolePort() + path);
             int status = browser.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
                     .statusCode();
-            if (status >= 400) {
+            if (status != 200 && status != 401) { // The console's pages require a sign-in.
                 throw new IOException(uri + " returned the status " + status);
             }
         }
