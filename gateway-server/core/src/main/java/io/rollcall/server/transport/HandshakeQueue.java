@@ -3,12 +3,13 @@ package io.rollcall.server.transport;
 import io.rollcall.net.Network;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the TLS handshakes of one event loop, so that a burst of new connections delays neither established
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   | established | A | established | B | established | A | established, under load    | B | A | B | A |
  * </pre>
  *
- * <p>The queue limits running steps instead of open handshakes. With a fixed number of open handshakes, a few clients
- * that send nothing could keep everyone else waiting.
+ * <p>Each network may have {@value #MAX_OPEN} open handshakes, because each holds about 50 KiB. Its further sockets
+ * wait. There is no limit across networks, because clients that send nothing could exhaust such a limit.
  *
  * <p>This class must be used only on its event loop.
  */
@@ -34,14 +35,20 @@ final class HandshakeQueue {
     /** The longest slice, which bounds the delay that handshakes add for established connections. */
     static final long MAX_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
+    /** The maximum number of handshakes of one network that have started and have not been released. */
+    static final int MAX_OPEN = 128;
+
     /** The number of waiting steps above which the queue counts as congested. */
     static final int MAX_UNCONGESTED = 16;
 
     private final Executor afterNextPoll;
     private final LongSupplier nanos;
 
-    /** The networks that have waiting steps, in the order of their next turns. */
-    private final Map<Network, Steps> waiting = new LinkedHashMap<>();
+    /** The networks that have waiting steps or open handshakes. */
+    private final Map<Network, Steps> byClient = new HashMap<>();
+
+    /** The networks that have a step that may run, in the order of their next turns. */
+    private final Set<Steps> turns = new LinkedHashSet<>();
 
     private int size;
     private boolean isScheduled;
@@ -52,12 +59,25 @@ final class HandshakeQueue {
      * ones are started.
      */
     private static final class Steps {
+        private final Network client;
         private final Queue<Runnable> started = new ArrayDeque<>();
         private final Queue<Runnable> notStarted = new ArrayDeque<>();
+        private int open;
 
-        @Nullable
-        Runnable poll() {
-            return started.isEmpty() ? notStarted.poll() : started.poll();
+        Steps(Network client) {
+            this.client = client;
+        }
+
+        boolean hasNext() {
+            return !started.isEmpty() || (!notStarted.isEmpty() && open < MAX_OPEN);
+        }
+
+        Runnable next() {
+            if (!started.isEmpty()) {
+                return started.remove();
+            }
+            open++;
+            return notStarted.remove();
         }
     }
 
@@ -70,14 +90,21 @@ final class HandshakeQueue {
         this.nanos = nanos;
     }
 
-    /** Adds the first step of a handshake. */
+    /** Adds the first step of a handshake. Once that step has begun, the caller must call {@link #release} once. */
     void start(Network client, Runnable step) {
-        add(stepsOf(client).notStarted, step);
+        add(client, stepsOf(client).notStarted, step);
     }
 
     /** Adds a further step of a handshake that has started. */
     void resume(Network client, Runnable step) {
-        add(stepsOf(client).started, step);
+        add(client, stepsOf(client).started, step);
+    }
+
+    /** Stops counting a handshake as open, so that the network may start another. */
+    void release(Network client) {
+        Steps steps = stepsOf(client);
+        steps.open--;
+        update(steps);
     }
 
     boolean isCongested() {
@@ -85,17 +112,30 @@ final class HandshakeQueue {
     }
 
     private Steps stepsOf(Network client) {
-        return waiting.computeIfAbsent(client, network -> new Steps());
+        return byClient.computeIfAbsent(client, Steps::new);
     }
 
-    private void add(Queue<Runnable> steps, Runnable step) {
-        steps.add(step);
+    private void add(Network client, Queue<Runnable> queue, Runnable step) {
+        queue.add(step);
         size++;
-        scheduleSlice();
+        update(stepsOf(client));
+    }
+
+    /** Gives the network a turn if it needs one, and forgets the network if it has nothing left. */
+    private void update(Steps steps) {
+        if (steps.hasNext()) {
+            turns.add(steps);
+            scheduleSlice();
+        } else {
+            turns.remove(steps);
+            if (steps.open == 0) {
+                byClient.remove(steps.client, steps);
+            }
+        }
     }
 
     private void scheduleSlice() {
-        if (!isScheduled && size > 0) {
+        if (!isScheduled && !turns.isEmpty()) {
             isScheduled = true;
             scheduledAt = nanos.getAsLong();
             afterNextPoll.execute(this::runSlice);
@@ -112,7 +152,7 @@ final class HandshakeQueue {
         try {
             do {
                 runTurn();
-            } while (size > 0 && nanos.getAsLong() - start < slice);
+            } while (!turns.isEmpty() && nanos.getAsLong() - start < slice);
         } finally {
             isScheduled = false;
             scheduleSlice();
@@ -120,19 +160,16 @@ final class HandshakeQueue {
     }
 
     private void runTurn() {
-        Network client = waiting.keySet().iterator().next();
-        Steps steps = stepsOf(client);
+        Steps steps = turns.iterator().next();
         long start = nanos.getAsLong();
-        for (Runnable step = steps.poll(); step != null; step = steps.poll()) {
-            size--;
-            step.run();
-            if (nanos.getAsLong() - start >= TURN_NANOS) {
-                break;
-            }
-        }
-        waiting.remove(client);
-        if (!steps.started.isEmpty() || !steps.notStarted.isEmpty()) {
-            waiting.put(client, steps);
+        try {
+            do {
+                size--;
+                steps.next().run();
+            } while (steps.hasNext() && nanos.getAsLong() - start < TURN_NANOS);
+        } finally {
+            turns.remove(steps);
+            update(steps);
         }
     }
 }

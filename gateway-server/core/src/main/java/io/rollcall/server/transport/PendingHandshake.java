@@ -1,9 +1,9 @@
 package io.rollcall.server.transport;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelPromise;
 import io.netty.handler.ssl.SslHandler;
@@ -11,9 +11,13 @@ import io.netty.util.ReferenceCountUtil;
 import io.rollcall.net.Network;
 import io.rollcall.server.identity.CallIdentity;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An accepted socket whose TLS handshake is not complete. This handler holds back the socket's setup, and then each
@@ -23,12 +27,21 @@ import java.util.Queue;
  * <p>Incoming data passes through the {@link ProxyHeaderHandler}, if there is one, the {@link HandshakeObserver}, this
  * handler and the TLS handler, in that order.
  */
-final class PendingHandshake extends ChannelInboundHandlerAdapter {
+final class PendingHandshake extends ChannelDuplexHandler {
+    /**
+     * How long a handshake counts against its network's limit on open handshakes. Without this bound, stalled clients
+     * could block the other clients behind the same NAT for a whole handshake timeout.
+     */
+    private static final Duration MAX_COUNTED_TIME = Duration.ofSeconds(1);
+
     private final Channel socket;
     private final InetSocketAddress peer;
     private final EventLoops.Worker worker;
     private final PendingHandshakes pending;
     private final Queue<Object> input = new ArrayDeque<>(2);
+
+    /** The timer that stops counting this handshake as open. Null while the handshake is not counted. */
+    private @Nullable Future<?> countedUntil;
 
     /** @param pending the set in which this handshake is listed until it succeeds or its socket closes */
     PendingHandshake(Channel socket, EventLoops.Worker worker, PendingHandshakes pending) {
@@ -69,9 +82,26 @@ final class PendingHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private void register(ChannelPromise registered) {
+        countedUntil = worker.loop().schedule(this::stopCounting, MAX_COUNTED_TIME.toNanos(), TimeUnit.NANOSECONDS);
         if (socket.isOpen()) {
             var unused = worker.loop().register(registered);
+        } else {
+            stopCounting();
         }
+    }
+
+    private void stopCounting() {
+        if (countedUntil != null) {
+            countedUntil.cancel(false);
+            countedUntil = null;
+            worker.handshakes().release(Network.ofClient(peer.getAddress()));
+        }
+    }
+
+    /** Netty calls this method when the handshake has succeeded or the socket has closed. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        stopCounting();
     }
 
     /** Closes the socket without notifying the client. May be called from any thread. */
@@ -111,7 +141,10 @@ final class PendingHandshake extends ChannelInboundHandlerAdapter {
     /** Suppresses this event while input is held back, because the TLS handler would respond by reading more. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        pending.update(this);
+        if (!clientAddress().equals(peer)) {
+            pending.update(this);
+            stopCounting(); // One client's handshakes must not use up the limit of its load balancer.
+        }
         if (input.isEmpty()) {
             context.fireChannelReadComplete();
         }
@@ -146,10 +179,20 @@ final class PendingHandshake extends ChannelInboundHandlerAdapter {
      */
     private void handleLastInput(ChannelHandlerContext context) {
         if (worker.handshakes().isCongested()) {
-            input.forEach(ReferenceCountUtil::release);
-            input.clear();
+            discardInput();
         } else {
             forwardInput(context);
         }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        discardInput();
+        var unused = context.close(promise);
+    }
+
+    private void discardInput() {
+        input.forEach(ReferenceCountUtil::release);
+        input.clear();
     }
 }

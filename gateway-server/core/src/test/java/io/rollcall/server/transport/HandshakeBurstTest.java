@@ -179,6 +179,18 @@ class HandshakeBurstTest extends EndpointTestBase {
     }
 
     @Test
+    void stalledHandshakes_doNotBlockTheirOwnAddressUntilTheyTimeOut() throws IOException {
+        start(Map.of("handshake-timeout", "2m"));
+        for (int i = 0; i < LOOPS * HandshakeQueue.MAX_OPEN; i++) {
+            connect(BYSTANDER, "");
+        }
+
+        assertThat(connect(BYSTANDER, "not a TLS record").getInputStream().readAllBytes())
+                .isEmpty();
+        assertThat(port.listener.events()).noneMatch(event -> event.startsWith("handshake TIMEOUT"));
+    }
+
+    @Test
     void socketsThatStillWait_areClosedWithThePort() throws IOException {
         queueBurst();
         port.listener.onHandshakeFailed(failure -> Uninterruptibles.sleepUninterruptibly(HANDSHAKE_COST));

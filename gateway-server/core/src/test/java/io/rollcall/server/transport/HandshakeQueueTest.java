@@ -74,6 +74,22 @@ class HandshakeQueueTest {
     }
 
     @Test
+    void i4_eachNetwork_hasALimitOnOpenHandshakes() {
+        for (int i = 0; i < HandshakeQueue.MAX_OPEN + 2; i++) {
+            queue.start(A, step("a", 0));
+        }
+        assertThat(iterate(0)).hasSize(HandshakeQueue.MAX_OPEN);
+        assertThat(afterNextPoll).isEmpty();
+
+        queue.start(B, step("b", 0));
+        queue.resume(A, step("started", 0));
+        assertThat(iterate(TURN)).containsExactly("b", "started");
+
+        queue.release(A);
+        assertThat(iterate(0)).containsExactly("a");
+    }
+
+    @Test
     void aFailingStep_doesNotStopTheQueue() {
         queue.start(A, () -> {
             throw new IllegalStateException("a bug");
