@@ -1,44 +1,41 @@
 package io.rollcall.bench;
 
+import com.google.protobuf.ByteString;
 import io.grpc.netty.GrpcSslContexts;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLException;
 
 /**
  * A program that opens many connections to a gateway at the same time, from the loopback address {@value #SOURCE}. It
- * prints an empty line when the burst starts, and the number of connections that the gateway answered when it is over.
+ * prepares all ClientHello messages in advance, so that they arrive as fast as they would from many machines. It prints
+ * an empty line when the burst starts, and the number of connections that the gateway answered when it is over.
  */
 final class HandshakeBurst {
     private static final String SOURCE = "127.0.0.2";
-    private static final long TIMEOUT_SECONDS = 60;
+    private static final int FIRST_PORT = 10_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final int BUFFER_BYTES = 32 << 10;
 
     /** The kinds of bursts. */
     enum Kind {
         /** Complete handshakes with a node's certificate. */
         AUTHENTICATED(3_000),
-        /** Copies of one ClientHello, which cost the client almost nothing. */
+        /** Copies of one ClientHello. Each client disconnects when the gateway has answered. */
         UNAUTHENTICATED(16_000);
 
         final int connections;
@@ -48,44 +45,30 @@ final class HandshakeBurst {
         }
     }
 
+    private record Client(SSLEngine engine, ByteString hello) {}
+
     private HandshakeBurst() {}
 
     /** @param arguments the certificate directory, the gateway's port, and the name of a {@link Kind} */
-    public static void main(String[] arguments) throws Exception {
+    public static void main(String[] arguments) throws IOException {
         Kind kind = Kind.valueOf(arguments[2]);
-        Consumer<Channel> client = kind == Kind.AUTHENTICATED ? tlsClient(Path.of(arguments[0])) : helloSender();
-        CountDownLatch open = new CountDownLatch(kind.connections);
-        AtomicInteger answered = new AtomicInteger();
-        Bootstrap bootstrap = new Bootstrap()
-                .group(new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()))
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.SO_LINGER, 0) // Otherwise, closed sockets would use up the local ports.
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new AnswerCounter(answered, open));
-                    }
-                });
-        System.out.println();
+        List<Client> clients = prepare(Path.of(arguments[0]), kind);
+        List<Socket> sockets = bind(kind.connections);
         InetSocketAddress gateway =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1]));
-        for (int i = 0; i < kind.connections; i++) {
-            var connecting = bootstrap.connect(gateway, new InetSocketAddress(SOURCE, 0));
-            connecting.addListener(connected -> {
-                if (connected.isSuccess()) {
-                    client.accept(connecting.channel());
-                } else {
-                    open.countDown();
-                }
-            });
+        System.out.println();
+        for (int i = 0; i < clients.size(); i++) {
+            sockets.get(i).connect(gateway);
+            clients.get(i).hello.writeTo(sockets.get(i).getOutputStream());
         }
-        var unused = open.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        System.out.println(answered.get());
-        System.exit(0);
+        int answered = 0;
+        for (int i = 0; i < clients.size(); i++) {
+            answered += isAnswered(kind, clients.get(i).engine, sockets.get(i)) ? 1 : 0;
+        }
+        System.out.println(answered);
     }
 
-    private static Consumer<Channel> tlsClient(Path certs) throws IOException {
+    private static List<Client> prepare(Path certs, Kind kind) throws SSLException {
         Path node = certs.resolve(Nodes.NAMESPACE).resolve("node-1");
         SslContext tls = GrpcSslContexts.forClient()
                 .trustManager(certs.resolve("gateway/ca.pem").toFile())
@@ -93,59 +76,77 @@ final class HandshakeBurst {
                         node.resolve("cert.pem").toFile(),
                         node.resolve("key.pem").toFile())
                 .build();
-        return channel -> {
-            SslHandler handler = tls.newHandler(channel.alloc(), "localhost", 0);
-            handler.setHandshakeTimeoutMillis(0);
-            channel.pipeline().addFirst(handler);
-        };
-    }
-
-    private static Consumer<Channel> helloSender() throws GeneralSecurityException, IOException {
-        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
-        engine.setUseClientMode(true);
-        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-        engine.wrap(ByteBuffer.allocate(0), hello);
-        hello.flip();
-        return channel -> {
-            var unused = channel.writeAndFlush(Unpooled.copiedBuffer(hello));
-        };
-    }
-
-    /** Counts a connection as answered when it receives its first data, and as finished then or when it closes. */
-    private static final class AnswerCounter extends SimpleChannelInboundHandler<Object> {
-        private final AtomicInteger answered;
-        private final CountDownLatch open;
-        private boolean isFinished;
-
-        AnswerCounter(AtomicInteger answered, CountDownLatch open) {
-            this.answered = answered;
-            this.open = open;
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, Object data) {
-            if (!isFinished) {
-                answered.incrementAndGet();
-            }
-            finish();
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            finish();
-        }
-
-        /** An overloaded gateway may reset a connection, which then does not count as answered. */
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            finish();
-        }
-
-        private void finish() {
-            if (!isFinished) {
-                isFinished = true;
-                open.countDown();
+        List<Client> clients = new ArrayList<>();
+        while (clients.size() < kind.connections) {
+            if (kind == Kind.AUTHENTICATED || clients.isEmpty()) {
+                SSLEngine engine = tls.newEngine(ByteBufAllocator.DEFAULT, "localhost", 0);
+                clients.add(new Client(engine, output(engine)));
+            } else {
+                clients.add(clients.get(0));
             }
         }
+        return clients;
+    }
+
+    /** Binds sockets to consecutive free ports. Letting Linux choose 16,000 ports would take over ten seconds. */
+    private static List<Socket> bind(int count) throws IOException {
+        InetAddress source = InetAddress.getAllByName(SOURCE)[0];
+        List<Socket> sockets = new ArrayList<>();
+        for (int port = FIRST_PORT; sockets.size() < count; port++) {
+            Socket socket = new Socket();
+            socket.setSoLinger(true, 0); // Otherwise, the port would stay in use after the socket closes.
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            try {
+                socket.bind(new InetSocketAddress(source, port));
+                sockets.add(socket);
+            } catch (BindException inUse) {
+                socket.close();
+            }
+        }
+        return sockets;
+    }
+
+    /** Waits for the gateway's answer. Returns false if the gateway closes the connection instead. */
+    private static boolean isAnswered(Kind kind, SSLEngine engine, Socket socket) {
+        try {
+            if (kind == Kind.AUTHENTICATED) {
+                finishHandshake(engine, socket);
+                return true;
+            }
+            try (socket) {
+                return socket.getInputStream().read() >= 0;
+            }
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    private static void finishHandshake(SSLEngine engine, Socket socket) throws IOException {
+        ByteBuffer input = ByteBuffer.allocate(BUFFER_BYTES).flip();
+        ByteBuffer plaintext = ByteBuffer.allocate(BUFFER_BYTES);
+        while (engine.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
+            switch (engine.getHandshakeStatus()) {
+                case NEED_WRAP -> output(engine).writeTo(socket.getOutputStream());
+                case NEED_TASK -> engine.getDelegatedTask().run();
+                default -> {
+                    if (engine.unwrap(input, plaintext).getStatus() == Status.BUFFER_UNDERFLOW) {
+                        readMore(socket, input);
+                    }
+                }
+            }
+        }
+    }
+
+    private static void readMore(Socket socket, ByteBuffer input) throws IOException {
+        if (Channels.newChannel(socket.getInputStream()).read(input.compact()) < 0) {
+            throw new EOFException();
+        }
+        input.flip();
+    }
+
+    private static ByteString output(SSLEngine engine) throws SSLException {
+        ByteBuffer output = ByteBuffer.allocate(BUFFER_BYTES);
+        engine.wrap(ByteBuffer.allocate(0), output);
+        return ByteString.copyFrom(output.flip());
     }
 }
