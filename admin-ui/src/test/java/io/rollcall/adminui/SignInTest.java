@@ -317,7 +317,7 @@ class SignInTest extends ConsoleTest {
                         "new_password_again",
                         "correct horse battery"));
         assertThat(change.statusCode()).isEqualTo(503);
-        assertThat(change.body()).contains("Nothing was changed").doesNotContain("disk full");
+        assertThat(change.body()).contains("did not confirm the change").doesNotContain("disk full");
         store.setFailing(false);
         restart();
         assertThat(browserWithCookie(browser.cookie()).get("/").statusCode()).isEqualTo(303);

@@ -31,7 +31,7 @@ final class RawHttps implements AutoCloseable {
     /**
      * An HTTP response.
      *
-     * @param headers the headers by lowercase name; if a name is repeated, the last value wins
+     * @param headers the headers by lowercase name; the values of a repeated name are on separate lines
      */
     record Response(int status, Map<String, String> headers, String body) {
         String header(String name) {
@@ -40,10 +40,11 @@ final class RawHttps implements AutoCloseable {
 
         /** Returns the session cookie that this response sets, as {@code name=value}. */
         String cookie() {
-            String setCookie = header("set-cookie");
-            if (!setCookie.startsWith(COOKIE)) {
-                throw new AssertionError("the response sets no session cookie: " + this);
-            }
+            String setCookie = header("set-cookie")
+                    .lines()
+                    .filter(cookie -> cookie.startsWith(COOKIE))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("the response sets no session cookie: " + this));
             return setCookie.substring(0, setCookie.indexOf(';'));
         }
     }
@@ -115,9 +116,10 @@ final class RawHttps implements AutoCloseable {
         Map<String, String> headers = new TreeMap<>();
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
-            headers.put(
+            headers.merge(
                     line.substring(0, colon).toLowerCase(Locale.ROOT),
-                    line.substring(colon + 1).strip());
+                    line.substring(colon + 1).strip(),
+                    (first, next) -> first + "\n" + next);
         }
         byte[] body = headers.containsKey("content-length")
                 ? in.readNBytes(Integer.parseInt(headers.get("content-length")))
