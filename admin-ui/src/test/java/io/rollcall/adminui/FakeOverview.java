@@ -24,6 +24,9 @@ public final class FakeOverview implements OverviewBackend {
 
     private final FakeBackend backend;
     private final Map<String, List<LeaderSpan>> leaders = new ConcurrentHashMap<>();
+    /** Fixed, so that two renderings of a page show the same charts. */
+    private final Instant historyEnd = Instant.now();
+
     volatile Duration certificateExpiresIn = Duration.ofDays(61);
     /** The number of samples to return. Lower it to simulate a gateway that started less than an hour ago. */
     public volatile int samples = SAMPLES;
@@ -74,7 +77,7 @@ public final class FakeOverview implements OverviewBackend {
                 .map(List::of)
                 .orElse(List.of());
         return new NamespaceHistory(
-                Instant.now(),
+                historyEnd,
                 leaders.getOrDefault(summary.name(), currentLeader),
                 samples(i -> summary.active() * (190 + i * 7 % 13 + i * 5 % 17) / 100),
                 samples(i -> summary.active() == 0 ? -1 : 4_100 + i * 37 % 80 * 10 + (i > 200 && i < 214 ? 7_500 : 0)),

@@ -259,7 +259,11 @@ class HostileCallsIT {
                 body("two messages", "INTERNAL", twice),
                 body("a declared length of 1 GiB", "RESOURCE_EXHAUSTED", new byte[] {0, 0x40, 0, 0, 0}),
                 body("a negative length", "RESOURCE_EXHAUSTED", new byte[] {0, -1, -1, -1, -1}),
-                body("one byte over the 64 KiB limit", "RESOURCE_EXHAUSTED", message(0, new byte[(64 << 10) + 1])),
+                // Only the start is sent, because the whole message would also exceed the flow control window.
+                body(
+                        "one byte over the 64 KiB limit",
+                        "RESOURCE_EXHAUSTED",
+                        java.util.Arrays.copyOf(message(0, new byte[(64 << 10) + 1]), 60_000)),
                 body("invalid protobuf", "INVALID_ARGUMENT BAD_MESSAGE", message(0, new byte[] {-1, -1, -1})));
     }
 

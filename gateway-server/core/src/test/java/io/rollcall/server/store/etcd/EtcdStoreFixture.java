@@ -14,7 +14,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,6 +40,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
     /** This gateway's ownership of the namespace alpha, or null if this gateway is not the owner. */
     volatile @Nullable Ownership ownership;
 
+    private final Set<Integer> claimedSlots = ConcurrentHashMap.newKeySet();
     private final TestTicker clock = new TestTicker();
     private final ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
 
@@ -84,6 +87,12 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
         return this;
     }
 
+    /** Waits until this gateway has claimed the slot of another namespace. Slots are claimed one after another. */
+    EtcdStoreFixture awaitOwnership(NamespaceName namespace) {
+        await().pollInterval(Duration.ofMillis(20)).until(() -> claimedSlots.contains(store.slot(namespace)));
+        return this;
+    }
+
     /**
      * Returns the ID of the history branch (comparable to a PostgreSQL timeline) on which this gateway commits changes
      * to the namespace "alpha".
@@ -94,6 +103,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
 
     @Override
     public void promoted(int slot, Ownership gained) {
+        claimedSlots.add(slot);
         if (slot == store.slot(ALPHA)) {
             ownership = gained;
         }

@@ -35,7 +35,8 @@ class EtcdStoreTest extends RegistryStoreContract {
     @Override
     protected RegistryStore open() throws IOException {
         EtcdClient client = client(SharedEtcd.get());
-        EtcdStoreFixture open = new EtcdStoreFixture(client, prefix, dir).awaitOwnership();
+        EtcdStoreFixture open =
+                new EtcdStoreFixture(client, prefix, dir).awaitOwnership().awaitOwnership(beta.name());
         return new ForwardingStore(open.store) {
             @Override
             public void close() {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class RegistryStoreContract {
     private final ScriptedNamespace alpha = new ScriptedNamespace("alpha");
-    private final ScriptedNamespace beta = new ScriptedNamespace("beta");
+    protected final ScriptedNamespace beta = new ScriptedNamespace("beta");
     private RegistryStore store;
 
     /** Opens the store under test. Repeated calls within one test must open the same store. */
