@@ -4,8 +4,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.rollcall.net.Network;
@@ -84,6 +86,7 @@ final class PendingHandshake extends ChannelDuplexHandler {
     private void register(ChannelPromise registered) {
         countedUntil = worker.loop().schedule(this::stopCounting, MAX_COUNTED_TIME.toNanos(), TimeUnit.NANOSECONDS);
         if (socket.isOpen()) {
+            socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // See userEventTriggered().
             var unused = worker.loop().register(registered);
         } else {
             stopCounting();
@@ -123,6 +126,7 @@ final class PendingHandshake extends ChannelDuplexHandler {
             tls.handshakeFuture().addListener(handshake -> {
                 if (handshake.isSuccess() && !context.isRemoved()) {
                     pending.remove(this);
+                    socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
                     context.pipeline().remove(this);
                 }
             });
@@ -167,9 +171,23 @@ final class PendingHandshake extends ChannelDuplexHandler {
         context.fireExceptionCaught(cause);
     }
 
+    /**
+     * Closes the socket after the client has disconnected. Netty would otherwise close it before the held input has
+     * been handled, and the TLS handler would then report only that it cannot write its alert.
+     */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            handleLastInput(context);
+            socket.unsafe().close(socket.voidPromise()); // Bypasses the handlers, as Netty's own close would.
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        handleLastInput(context);
+        discardInput();
         context.fireChannelInactive();
     }
 

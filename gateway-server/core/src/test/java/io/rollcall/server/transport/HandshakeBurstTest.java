@@ -190,6 +190,19 @@ class HandshakeBurstTest extends EndpointTestBase {
         assertThat(port.listener.events()).noneMatch(event -> event.startsWith("handshake TIMEOUT"));
     }
 
+    /** The TLS library reports such an error only after it has written its alert, which needs an open socket. */
+    @Test
+    void theError_ofAClientThatDisconnectsBeforeItsTurn_isReported() throws IOException {
+        start(Map.of());
+        blockLoops();
+        connect(BYSTANDER, "\026\003\001\000\005\001\140\000\000\000").close(); // declares a 6 MB ClientHello
+
+        loopsReleased.countDown();
+
+        await().until(() -> !port.listener.events().isEmpty());
+        assertThat(port.listener.events()).singleElement().asString().startsWith("handshake MESSAGE_TOO_LARGE");
+    }
+
     @Test
     void socketsThatStillWait_areClosedWithThePort() throws IOException {
         queueBurst();
