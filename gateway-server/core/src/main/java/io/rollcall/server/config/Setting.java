@@ -420,7 +420,7 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
-            "External URL of a console behind a proxy, with the scheme https and without a path. Used for OIDC"
+            "External URL of a console behind a proxy, in the form https://HOST or https://HOST:PORT. Used for OIDC"
                     + " redirects, origin checks, and the links and commands that the console shows.",
             "URL");
 
@@ -455,7 +455,7 @@ public final class Setting<T> {
             "profile",
             (text, directory) -> ConsoleValues.scopes(text),
             "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
-                    + " groups only for the scope groups.",
+                    + " a user's groups only if this list includes groups.",
             "LIST");
     public static final Setting<String> OIDC_GROUPS_CLAIM = text(
             "oidc-groups-claim",

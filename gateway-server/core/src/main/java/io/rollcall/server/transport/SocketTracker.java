@@ -211,7 +211,10 @@ public final class SocketTracker implements AutoCloseable {
             allocator = channel.alloc(); // gRPC has set the allocator by now, and all channels share it.
         }
 
-        /** Closes an unauthenticated socket of another client in favor of a new one, if that is fair. */
+        /**
+         * Closes an unauthenticated socket of the network that has the most, unless the new client's network has about
+         * as many. Returns whether a socket was closed.
+         */
         private boolean evictFor(PendingHandshake newcomer) {
             Optional<PendingHandshake> evicted = pending.evictFor(newcomer.client());
             evicted.ifPresent(handshake -> {
