@@ -233,21 +233,20 @@
               <!-- Use only the fast tests of the mutated packages. For each mutant (injected bug) that goes undetected,
                    PIT runs every test that covers the mutated code, so slow tests would make the run much longer. -->
               <targetTests>
-                <param>io.rollcall.server.access.*Test</param>
-                <param>io.rollcall.server.admission.*Test</param>
-                <param>io.rollcall.server.httpsd.*Test</param>
-                <param>io.rollcall.server.identity.*Test</param>
+                <param>io.rollcall.server.api.*Test</param>
+                <param>io.rollcall.server.auth.*Test</param>
+                <param>io.rollcall.server.limits.*Test</param>
                 <param>io.rollcall.server.liveness.*Test</param>
                 <param>io.rollcall.server.registry.*Test</param>
                 <param>io.rollcall.server.watch.*Test</param>
                 <param>io.rollcall.server.transport.EndpointPermissionsTest</param>
                 <param>io.rollcall.server.transport.EndpointRevocationTest</param>
-                <param>io.rollcall.server.transport.PeerEndpointTest</param>
+                <param>io.rollcall.server.cluster.peer.PeerEndpointTest</param>
               </targetTests>
               <excludedTestClasses>
                 <param>*LincheckTest</param>
                 <param>*FuzzTest</param>
-                <param>io.rollcall.server.watch.WatchServiceTest</param>
+                <param>io.rollcall.server.api.watch.WatchServiceTest</param>
               </excludedTestClasses>
               <jvmArgs>
                 <param>-Drollcall.commands=3000</param>

@@ -2,9 +2,9 @@ package io.rollcall.bench;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.rollcall.server.store.SqliteLibrary;
+import io.rollcall.server.ops.watchdog.Program;
+import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.transport.TlsLibrary;
-import io.rollcall.server.watchdog.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.rollcall.server;
 
-import io.rollcall.server.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

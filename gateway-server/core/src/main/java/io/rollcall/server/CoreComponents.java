@@ -2,22 +2,25 @@ package io.rollcall.server;
 
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.alarm.OpenFilesAlarm;
 import io.rollcall.server.audit.Audit;
+import io.rollcall.server.cluster.ClusterCoordinator;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.OpenFiles;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Version;
 import io.rollcall.server.console.ConsoleChanges;
-import io.rollcall.server.health.ServingState;
 import io.rollcall.server.liveness.Ticker;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.alarm.OpenFilesAlarm;
+import io.rollcall.server.ops.health.ServingState;
+import io.rollcall.server.ops.logging.OpenFilesLogFilter;
+import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.watchdog.Watchdog;
 import io.rollcall.server.registry.AuditEnd;
-import io.rollcall.server.reload.ReloadReports;
 import io.rollcall.server.store.DataDirectory;
-import io.rollcall.server.store.SqliteConsoleStore;
-import io.rollcall.server.store.SqliteStore;
-import io.rollcall.server.watchdog.Watchdog;
+import io.rollcall.server.store.sqlite.LostDatabases;
+import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -67,8 +70,8 @@ final class CoreComponents {
                 Audit.open(path, config.settings(), clock, ticker::nanos, Version.current(), alarms, storedAuditEnd));
         audit.onEvent(changes::reported);
         cluster = config.isShared()
-                ? Optional.of(
-                        closer.register(new ClusterCoordinator(config, path, random, clock, ticker, alarms, closer)))
+                ? Optional.of(closer.register(
+                        new ClusterCoordinator(config, path, random, clock, ticker, alarms, closer::register)))
                 : Optional.empty();
         consoleStore = cluster.isPresent() ? cluster.get().console : closer.register(SqliteConsoleStore.open(path));
         reports = new ReloadReports(alarms, audit.reloads());

@@ -1,9 +1,9 @@
 package io.rollcall.server;
 
 import io.rollcall.server.liveness.Ticker;
+import io.rollcall.server.ops.watchdog.Watchdog;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.watchdog.Watchdog;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -2,9 +2,9 @@ package io.rollcall.server;
 
 import io.rollcall.adminui.httpsd.HttpSdServer;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.api.httpsd.HttpSdService;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.httpsd.HttpSdService;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.transport.HttpsClientAuthenticator;
 import java.io.IOException;

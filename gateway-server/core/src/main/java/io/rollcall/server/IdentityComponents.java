@@ -1,17 +1,17 @@
 package io.rollcall.server;
 
+import io.rollcall.server.auth.Authenticator;
+import io.rollcall.server.auth.Connections;
+import io.rollcall.server.auth.TokenCache;
+import io.rollcall.server.auth.trust.ClientTrustManager;
+import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.auth.trust.TrustPolicyLoader;
+import io.rollcall.server.auth.trust.TrustPolicyReload;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.console.AdmissionConsole;
 import io.rollcall.server.console.StoredCertificateBlocks;
 import io.rollcall.server.console.StoredQuotaOverrides;
-import io.rollcall.server.identity.Authenticator;
-import io.rollcall.server.identity.ClientTrustManager;
-import io.rollcall.server.identity.Connections;
-import io.rollcall.server.identity.TokenCache;
-import io.rollcall.server.identity.TrustPolicies;
-import io.rollcall.server.identity.TrustPolicyLoader;
-import io.rollcall.server.identity.TrustPolicyReload;
-import io.rollcall.server.quota.NamespaceQuotas;
+import io.rollcall.server.limits.NamespaceQuotas;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.history.LastHour;
@@ -11,10 +12,9 @@ import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.store.InMemoryStore;
-import io.rollcall.server.store.SqliteStore;
+import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.watch.Feed;
-import io.rollcall.server.xds.XdsContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,13 @@
 package io.rollcall.server;
 
+import io.rollcall.server.auth.trust.PeerTrust;
+import io.rollcall.server.cluster.ClusterCoordinator;
+import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.identity.PeerTrust;
-import io.rollcall.server.reload.Reloadable;
+import io.rollcall.server.console.OidcConfigReader;
+import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.store.etcd.EtcdClient;
-import io.rollcall.server.transport.PeerTls;
 import java.io.IOException;
 import java.time.Clock;
 

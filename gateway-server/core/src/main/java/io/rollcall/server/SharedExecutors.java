@@ -1,8 +1,8 @@
 package io.rollcall.server;
 
-import io.rollcall.server.watchdog.SharedPool;
-import io.rollcall.server.watchdog.SharedTimer;
-import io.rollcall.server.watchdog.Watchdog;
+import io.rollcall.server.ops.watchdog.SharedPool;
+import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.ops.watchdog.Watchdog;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

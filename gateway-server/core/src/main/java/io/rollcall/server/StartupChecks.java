@@ -4,7 +4,7 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.OpenFiles;
 import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.quota.MemoryEstimate;
+import io.rollcall.server.limits.MemoryEstimate;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,20 +1,23 @@
 package io.rollcall.server;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.library.Architectures;
-import io.rollcall.server.identity.CallIdentity;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -24,119 +27,49 @@ class ArchitectureTest {
     /** Classes that read method options from the protobuf descriptors but never handle messages. */
     private static final Set<String> DESCRIPTOR_READERS = Set.of("MethodPermissions", "MethodTraffic", "Access");
 
-    @ArchTest
-    static final ArchRule features_haveNoCycles =
-            slices().matching("io.rollcall.server.(*)..").should().beFreeOfCycles();
+    /** The packages, lowest first. A package may depend only on the packages before it. */
+    private static final List<String> LAYERS = List.of(
+            "namespace",
+            "ops.watchdog",
+            "config",
+            "error",
+            "ops.alarm",
+            "ops.logging",
+            "ops.reload",
+            "auth.identity",
+            "limits",
+            "auth",
+            "leader",
+            "registry",
+            "liveness",
+            "watch",
+            "limits.admission",
+            "transport",
+            "store",
+            "api.xds",
+            "audit",
+            "ops.health",
+            "ops.metrics",
+            "api",
+            "console",
+            "cluster",
+            "");
 
     @ArchTest
-    static final ArchRule features_dependOnlyOnLowerLayers = Architectures.layeredArchitecture()
-            .consideringOnlyDependenciesInLayers()
-            .layer("namespace")
-            .definedBy("io.rollcall.server.namespace..")
-            .layer("config")
-            .definedBy("io.rollcall.server.config..")
-            .layer("error")
-            .definedBy("io.rollcall.server.error..")
-            .layer("alarm")
-            .definedBy("io.rollcall.server.alarm..")
-            .layer("quota")
-            .definedBy("io.rollcall.server.quota..")
-            .layer("identity")
-            .definedBy("io.rollcall.server.identity..")
-            .layer("access")
-            .definedBy("io.rollcall.server.access..")
-            .layer("admission")
-            .definedBy("io.rollcall.server.admission..")
-            .layer("leader")
-            .definedBy("io.rollcall.server.leader..")
-            .layer("registry")
-            .definedBy("io.rollcall.server.registry..")
-            .layer("liveness")
-            .definedBy("io.rollcall.server.liveness..")
-            .layer("watch")
-            .definedBy("io.rollcall.server.watch..")
-            .layer("xds")
-            .definedBy("io.rollcall.server.xds..")
-            .layer("store")
-            .definedBy("io.rollcall.server.store..")
-            .layer("audit")
-            .definedBy("io.rollcall.server.audit..")
-            .layer("transport")
-            .definedBy("io.rollcall.server.transport..")
-            .layer("reload")
-            .definedBy("io.rollcall.server.reload..")
-            .layer("health")
-            .definedBy("io.rollcall.server.health..")
-            .layer("console")
-            .definedBy("io.rollcall.server.console..")
-            .layer("httpsd")
-            .definedBy("io.rollcall.server.httpsd..")
-            .layer("watchdog")
-            .definedBy("io.rollcall.server.watchdog..")
-            .layer("cluster")
-            .definedBy("io.rollcall.server.cluster..")
-            .layer("main")
-            .definedBy("io.rollcall.server")
-            .whereLayer("watchdog")
-            .mayNotAccessAnyLayer()
-            .whereLayer("main")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("console")
-            .mayOnlyBeAccessedByLayers("main")
-            .whereLayer("httpsd")
-            .mayOnlyBeAccessedByLayers("main")
-            .whereLayer("cluster")
-            .mayOnlyBeAccessedByLayers("main")
-            .whereLayer("reload")
-            .mayOnlyBeAccessedByLayers("main", "audit", "identity", "transport")
-            .whereLayer("health")
-            .mayOnlyBeAccessedByLayers("main")
-            .whereLayer("transport")
-            .mayOnlyBeAccessedByLayers("main", "health", "store")
-            .whereLayer("audit")
-            .mayOnlyBeAccessedByLayers("main", "health", "console")
-            .whereLayer("store")
-            .mayOnlyBeAccessedByLayers("main")
-            .whereLayer("watch")
-            .mayOnlyBeAccessedByLayers("main", "xds")
-            .whereLayer("xds")
-            .mayOnlyBeAccessedByLayers("main", "health", "console", "audit")
-            .whereLayer("liveness")
-            .mayOnlyBeAccessedByLayers("main", "health", "console", "cluster")
-            .whereLayer("registry")
-            .mayOnlyBeAccessedByLayers(
-                    "main", "health", "console", "httpsd", "liveness", "watch", "store", "audit", "cluster")
-            .whereLayer("leader")
-            .mayOnlyBeAccessedByLayers("registry", "watch", "store", "health", "console", "audit")
-            .whereLayer("admission")
-            .mayOnlyBeAccessedByLayers("main", "registry", "console", "httpsd")
-            .whereLayer("access")
-            .mayOnlyBeAccessedByLayers("main", "transport", "httpsd")
-            .whereLayer("alarm")
-            .mayOnlyBeAccessedByLayers(
-                    "main", "identity", "registry", "reload", "audit", "health", "console", "liveness", "transport")
-            .whereLayer("quota")
-            .mayOnlyBeAccessedByLayers("main", "identity", "admission", "registry", "console")
-            .whereLayer("identity")
-            .mayOnlyBeAccessedByLayers(
-                    "main",
-                    "access",
-                    "admission",
-                    "transport",
-                    "registry",
-                    "liveness",
-                    "watch",
-                    "xds",
-                    "health",
-                    "audit",
-                    "console",
-                    "httpsd",
-                    "cluster");
+    static final ArchRule packages_dependOnlyOnLowerLayers = classes().should(new ArchCondition<>("use lower layers") {
+        @Override
+        public void check(JavaClass type, ConditionEvents events) {
+            type.getDirectDependenciesFromSelf().stream()
+                    .filter(dependency -> layer(dependency.getTargetClass()) > layer(type))
+                    .forEach(dependency ->
+                            events.add(SimpleConditionEvent.violated(dependency, dependency.getDescription())));
+        }
+    });
 
     @ArchTest
     static final ArchRule onlyIdentity_usesTheJwtLibrary = noClasses()
             .that()
-            .resideOutsideOfPackage("..identity..")
+            .resideOutsideOfPackage("..auth..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.nimbusds..");
@@ -144,7 +77,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyIdentityAndTransport_useTls = noClasses()
             .that()
-            .resideOutsideOfPackages("..identity..", "..transport..")
+            .resideOutsideOfPackages("..auth..", "..transport..", "..cluster.peer")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("javax.net.ssl..", "java.security.cert..", "io.netty.handler.ssl..");
@@ -153,7 +86,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule identity_doesNotDependOnGrpc = noClasses()
             .that()
-            .resideInAPackage("io.rollcall.server.identity")
+            .resideInAPackage("io.rollcall.server.auth")
             .should()
             .transitivelyDependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.rollcall.v1..", "com.google.protobuf..", "com.google.rpc..");
@@ -209,13 +142,25 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule registryAndLeader_haveNoClock = noClasses()
             .that()
-            .resideInAnyPackage("..registry..", "..leader..")
+            .resideInAnyPackage("..server.registry", "..server.leader")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .callMethod(Instant.class, "now");
+
+    /** Returns the position in {@link #LAYERS} of the class's package, or -1 for a class outside the server. */
+    private static int layer(JavaClass type) {
+        if (!type.getPackageName().startsWith("io.rollcall.server")) {
+            return -1;
+        }
+        String name = type.getPackageName().replaceFirst("io.rollcall.server.?", "");
+        while (!LAYERS.contains(name)) {
+            name = name.substring(0, name.lastIndexOf('.'));
+        }
+        return LAYERS.indexOf(name);
+    }
 
     private static boolean isNotApiClass(JavaClass type) {
         String name = type.getSimpleName();

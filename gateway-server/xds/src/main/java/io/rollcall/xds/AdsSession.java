@@ -1,8 +1,8 @@
 package io.rollcall.xds;
 
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
-import io.rollcall.server.registry.grpc.EncodedEntries;
-import io.rollcall.server.registry.grpc.EncodedReply;
+import io.rollcall.server.api.registry.EncodedEntries;
+import io.rollcall.server.api.registry.EncodedReply;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

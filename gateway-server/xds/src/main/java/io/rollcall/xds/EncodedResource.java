@@ -3,7 +3,7 @@ package io.rollcall.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
-import io.rollcall.server.registry.grpc.EncodedEntries;
+import io.rollcall.server.api.registry.EncodedEntries;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

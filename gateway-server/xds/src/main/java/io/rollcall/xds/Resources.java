@@ -1,9 +1,9 @@
 package io.rollcall.xds;
 
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

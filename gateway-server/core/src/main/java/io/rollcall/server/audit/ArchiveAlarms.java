@@ -1,10 +1,10 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.alarm.Alarm.AlarmType;
-import io.rollcall.server.alarm.Alarm.Subject;
-import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.alarm.OpenFilesAlarm;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

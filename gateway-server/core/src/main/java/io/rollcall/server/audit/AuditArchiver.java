@@ -1,11 +1,11 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.watchdog.SharedTimer;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.adminui.ConsoleReports.VerifiedLines;
-import io.rollcall.server.alarm.Alarm.AlarmType;
-import io.rollcall.server.alarm.Alarm.Subject;
-import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.AuditEnd;
-import io.rollcall.server.watchdog.OutOfMemory;
-import io.rollcall.server.watchdog.SharedTimer;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

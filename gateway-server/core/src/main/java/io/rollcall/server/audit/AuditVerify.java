@@ -1,7 +1,7 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.server.config.UserPath;
-import io.rollcall.server.watchdog.Program;
+import io.rollcall.server.ops.watchdog.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

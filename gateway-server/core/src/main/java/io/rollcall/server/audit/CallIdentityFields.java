@@ -1,6 +1,6 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.auth.identity.CallIdentity;
 
 /** Adds the caller's identity, address, certificate serial number and token ID to an audit event. */
 final class CallIdentityFields {

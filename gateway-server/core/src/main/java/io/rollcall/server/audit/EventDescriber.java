@@ -4,7 +4,7 @@ import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
 import io.rollcall.server.audit.AuditEvent.Kind;
-import io.rollcall.server.identity.HandshakeFailure.Reason;
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.alarm.Alarm;
 import io.rollcall.server.audit.AuditEvent.Kind;
-import io.rollcall.server.reload.ReloadListener;
+import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.reload.ReloadListener;
 import java.time.Clock;
 import java.util.Locale;
 import java.util.Map;

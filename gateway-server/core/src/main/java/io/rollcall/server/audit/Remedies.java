@@ -1,8 +1,8 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.adminui.ConsoleAudit;
+import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.error.Refusal;
-import io.rollcall.server.identity.HandshakeFailure;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.rollcall.server.audit;
 
+import io.rollcall.server.api.xds.Nack;
+import io.rollcall.server.api.xds.NackListener;
 import io.rollcall.server.audit.AuditEvent.Kind;
-import io.rollcall.server.xds.Nack;
-import io.rollcall.server.xds.NackListener;
 
 /** Records an audit event when an xDS client rejects an update (a NACK). Never blocks. */
 final class XdsAudit implements NackListener {

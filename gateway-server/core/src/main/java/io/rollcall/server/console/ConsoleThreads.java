@@ -1,8 +1,8 @@
 package io.rollcall.server.console;
 
 import io.rollcall.adminui.ThreadMonitor;
-import io.rollcall.server.watchdog.OutOfMemory;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 
 /**
  * Lets the gateway's watchdog monitor the console's live-update thread, and handles out-of-memory errors on console

@@ -4,8 +4,8 @@ import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.ConnectionView;
 import io.rollcall.adminui.ConsoleReports.TokenView;
-import io.rollcall.server.identity.CertificateInfo;
-import io.rollcall.server.identity.ConnectionInfo;
+import io.rollcall.server.auth.ConnectionInfo;
+import io.rollcall.server.auth.cert.CertificateInfo;
 
 /** Converts connection and certificate details to the console's view types. */
 final class CredentialViews {

@@ -1,11 +1,11 @@
 package io.rollcall.server.console;
 
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
-import io.rollcall.server.admission.OpenCalls;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.admission.OpenCalls;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.quota.NamespaceQuotas;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
 import java.util.OptionalLong;

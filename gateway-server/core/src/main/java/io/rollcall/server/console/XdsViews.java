@@ -3,11 +3,11 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleReports.ExcludedNode;
 import io.rollcall.adminui.ConsoleReports.XdsNack;
 import io.rollcall.adminui.ConsoleReports.XdsReport;
-import io.rollcall.server.identity.Caller;
-import io.rollcall.server.identity.Caller.NodeCaller;
-import io.rollcall.server.identity.Caller.OperatorCaller;
-import io.rollcall.server.xds.Nack;
-import io.rollcall.server.xds.XdsStatus;
+import io.rollcall.server.api.xds.Nack;
+import io.rollcall.server.api.xds.XdsStatus;
+import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.auth.identity.Caller.NodeCaller;
+import io.rollcall.server.auth.identity.Caller.OperatorCaller;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the status of xDS clients to the console's view types. */

@@ -1,9 +1,9 @@
 package io.rollcall.server.liveness;
 
-import io.rollcall.server.alarm.Alarm;
-import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * <p>Only the {@value #MAX_TRACKED_NODES} most recently changed nodes of each namespace are tracked. Thread-safe.
  */
 public final class DuplicateNodeDetector implements RegistryListener {
-    static final int EVIDENCE_THRESHOLD = 3;
+    public static final int EVIDENCE_THRESHOLD = 3;
     static final int MAX_TRACKED_NODES = 1_024;
     private static final int MAX_LISTED_NODES = 5;
     private static final Duration MIN_WINDOW = Duration.ofMinutes(1);
@@ -96,7 +96,7 @@ public final class DuplicateNodeDetector implements RegistryListener {
     }
 
     /** Records a heartbeat from a session that a newer registration of the same node has replaced. */
-    void recordStaleHeartbeat(NamespaceName namespace, NodeId node) {
+    public void recordStaleHeartbeat(NamespaceName namespace, NodeId node) {
         TrackedNodes nodes = namespaces.get(namespace);
         if (nodes != null) {
             synchronized (nodes) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * compare-and-set, so if a late heartbeat races with an expiry, exactly one of the two succeeds. This object's monitor
  * guards the queue of waiting heartbeats and is held only briefly; {@link #renew} never acquires it.
  */
-final class Lease implements RenewableSession {
+public final class Lease implements RenewableSession {
     private static final long ENDED = 1;
     private static final long SEALED = 2;
     private static final long STATE_MASK = ENDED | SEALED;
@@ -49,7 +49,7 @@ final class Lease implements RenewableSession {
      * The maximum number of heartbeats that can wait while the lease's expiry is being committed. A client sends one
      * heartbeat at a time, but several can accumulate because the client retries whenever a call times out.
      */
-    static final int MAX_WAITERS = 8;
+    public static final int MAX_WAITERS = 8;
 
     private static final AtomicLongFieldUpdater<Lease> LAST_RENEWAL =
             AtomicLongFieldUpdater.newUpdater(Lease.class, "lastRenewal");
@@ -112,11 +112,11 @@ final class Lease implements RenewableSession {
      */
     record BrokenStream(long lastHeartbeat, long at) {}
 
-    Session session() {
+    public Session session() {
         return session;
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return (lastRenewal & ENDED) != 0;
     }
 
@@ -180,7 +180,7 @@ final class Lease implements RenewableSession {
      * the future completes later, on the thread that ends or unseals the lease. If more than {@value #MAX_WAITERS}
      * heartbeats are waiting, the oldest is refused.
      */
-    CompletableFuture<Boolean> renewAsync(long now) {
+    public CompletableFuture<Boolean> renewAsync(long now) {
         CompletableFuture<Boolean> renewed = new CompletableFuture<>();
         Waiter dropped = null;
         synchronized (this) {
@@ -207,7 +207,7 @@ final class Lease implements RenewableSession {
      * Returns the nanoseconds since the last heartbeat, even if the lease is sealed or has ended. The result includes
      * time during which the gateway was paused, so use it only for display and not to decide on expiry.
      */
-    long heartbeatAge(long now) {
+    public long heartbeatAge(long now) {
         return Math.max(0, now - lastRenewal());
     }
 
@@ -215,7 +215,7 @@ final class Lease implements RenewableSession {
      * Seals the lease if it is running and its last renewal time matches the predicate. Sealing blocks renewals while
      * the lease's expiry is being committed. Returns whether this call sealed the lease.
      */
-    boolean sealIf(LongPredicate isOverdue) {
+    public boolean sealIf(LongPredicate isOverdue) {
         long current = lastRenewal;
         while ((current & STATE_MASK) == 0) {
             if (!isOverdue.test(current)) {
@@ -234,7 +234,7 @@ final class Lease implements RenewableSession {
      * Makes a sealed lease renewable again after its expiry failed to commit. Any heartbeats that were waiting for that
      * commit now count as renewals. Does nothing if the lease is not sealed.
      */
-    void unseal() {
+    public void unseal() {
         List<Waiter> pending;
         synchronized (this) {
             long sealed = lastRenewal;
@@ -255,7 +255,7 @@ final class Lease implements RenewableSession {
      * Ends the lease once its expiry or the removal of its session has been committed. The futures of waiting
      * heartbeats complete with {@code false} (not renewed).
      */
-    void end(long now) {
+    public void end(long now) {
         List<Waiter> pending;
         synchronized (this) {
             endedAt = now;
@@ -311,8 +311,7 @@ final class Lease implements RenewableSession {
      * Returns information about the most recent closure of this session's heartbeat stream. Returns null if no stream
      * has closed, or if the lease has been renewed since then.
      */
-    @Nullable
-    BrokenStream brokenStream() {
+    public @Nullable BrokenStream brokenStream() {
         BrokenStream broken = brokenStream;
         return broken != null && broken.lastHeartbeat() == lastRenewal() ? broken : null;
     }

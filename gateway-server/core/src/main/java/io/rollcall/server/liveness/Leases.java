@@ -121,8 +121,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
     }
 
     /** Returns the leases of a namespace, or null if this gateway is not its owner. */
-    @Nullable
-    NamespaceLeases find(NamespaceName namespace) {
+    public @Nullable NamespaceLeases find(NamespaceName namespace) {
         return namespaces.get(namespace);
     }
 
@@ -137,7 +136,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
     }
 
     /** Returns the current {@link Ticker} time. */
-    long now() {
+    public long now() {
         return ticker.nanos();
     }
 
@@ -185,7 +184,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
      * Returns a live view of a namespace's leases, which is empty unless this gateway is the owner. Leases may change
      * during iteration.
      */
-    Iterable<Lease> all(NamespaceName namespace) {
+    public Iterable<Lease> all(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);
         return owned == null ? List.of() : owned.byNode().values();
     }

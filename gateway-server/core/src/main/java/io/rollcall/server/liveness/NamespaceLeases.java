@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param byNode the lease of each node in the node list, including failed nodes
  * @param promotedAt the {@link Ticker} time at which this gateway became the owner
  */
-record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, Ticker ticker, long promotedAt) {
+public record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, Ticker ticker, long promotedAt) {
 
     /**
      * Returns the lease of the given session, even if the lease is expiring or has ended, or null if the session is
      * unknown.
      */
-    @Nullable
-    Lease find(NodeId node, long incarnationNumber) {
+    public @Nullable Lease find(NodeId node, long incarnationNumber) {
         Lease lease = byNode.get(node);
         return lease != null && lease.session().incarnation().matches(incarnationNumber) ? lease : null;
     }
@@ -31,7 +30,7 @@ record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, Ticker ti
      *
      * @param lease the lease, or null if the session is unknown
      */
-    boolean tryRenew(@Nullable Lease lease, long now) {
+    public boolean tryRenew(@Nullable Lease lease, long now) {
         return lease != null && lease.renew(now) == Lease.RenewResult.RENEWED && ownership.covers(now);
     }
 
@@ -44,7 +43,7 @@ record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, Ticker ti
      * @return a future that completes with whether the lease was renewed, or fails with a
      *     {@link io.rollcall.server.error.RefusedException} if another gateway may be the owner
      */
-    CompletableFuture<Boolean> renewAsync(@Nullable Lease lease, long now) {
+    public CompletableFuture<Boolean> renewAsync(@Nullable Lease lease, long now) {
         CompletableFuture<Boolean> renewal =
                 lease == null ? CompletableFuture.completedFuture(false) : lease.renewAsync(now);
         return renewal.thenCompose(

@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
-import io.rollcall.server.watchdog.OutOfMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

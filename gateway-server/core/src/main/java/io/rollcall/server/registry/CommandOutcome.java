@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
-import io.rollcall.server.watchdog.OutOfMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

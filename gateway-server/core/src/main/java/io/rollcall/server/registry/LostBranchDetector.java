@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.alarm.Alarm;
-import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.identity.Caller;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarms;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Duration;
 import java.util.ArrayDeque;

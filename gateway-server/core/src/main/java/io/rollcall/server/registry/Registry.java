@@ -2,8 +2,8 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
-import io.rollcall.server.watchdog.OutOfMemory;
-import io.rollcall.server.watchdog.ThreadHeartbeat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ public final class DurableFiles {
     }
 
     /** Blocks until the entries of the file's parent directory are on disk. */
-    static void forceParentDirectory(Path file) throws IOException {
+    public static void forceParentDirectory(Path file) throws IOException {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -18,7 +18,7 @@ public final class RetainedEntries {
     private long next = 1;
 
     /** Records an entry that is already in the store. Entries must be added oldest first. */
-    void addExisting(long revision, int size) {
+    public void addExisting(long revision, int size) {
         next = revision;
         add(size);
     }

@@ -62,11 +62,11 @@ public final class Row<T> {
                     .addDeserializer(Instant.class, new InstantDeserializer()))
             .build();
 
-    static final Row<NamespaceBody> NAMESPACE = new Row<>("namespace", NamespaceBody.class);
-    static final Row<Node> NODE = new Row<>("node", Node.class);
-    static final Row<SessionEnd[]> ENDED = new Row<>("ended", SessionEnd[].class);
-    static final Row<BranchBody> BRANCH = new Row<>("branch", BranchBody.class);
-    static final Row<LogEntryBody> LOG_ENTRY = new Row<>("step", LogEntryBody.class);
+    public static final Row<NamespaceBody> NAMESPACE = new Row<>("namespace", NamespaceBody.class);
+    public static final Row<Node> NODE = new Row<>("node", Node.class);
+    public static final Row<SessionEnd[]> ENDED = new Row<>("ended", SessionEnd[].class);
+    public static final Row<BranchBody> BRANCH = new Row<>("branch", BranchBody.class);
+    public static final Row<LogEntryBody> LOG_ENTRY = new Row<>("step", LogEntryBody.class);
 
     private final String table;
     private final ObjectWriter writer;
@@ -105,14 +105,14 @@ public final class Row<T> {
      * @param branches the number of rows for history branches (comparable to PostgreSQL timelines), or null if this row
      *     was written before branches were introduced
      */
-    record NamespaceBody(
+    public record NamespaceBody(
             long revision,
             int nodes,
             int ended,
             Bootstrap bootstrap,
             LeaderRegister leader,
             @Nullable Integer branches) {
-        static NamespaceBody of(NamespaceState state) {
+        public static NamespaceBody of(NamespaceState state) {
             return new NamespaceBody(
                     state.revision(),
                     state.nodes().size(),
@@ -127,7 +127,7 @@ public final class Row<T> {
      * The body of a row that records a branch of the registry's history (comparable to a PostgreSQL timeline). The
      * row's key is the first revision of the branch.
      */
-    record BranchBody(long number) {}
+    public record BranchBody(long number) {}
 
     /**
      * The body of a row that stores a log entry. Components that do not apply to the entry's type of change are null.
@@ -181,7 +181,7 @@ public final class Row<T> {
         }
     }
 
-    String table() {
+    public String table() {
         return table;
     }
 

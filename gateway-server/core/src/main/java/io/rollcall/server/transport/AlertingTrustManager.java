@@ -2,8 +2,8 @@ package io.rollcall.server.transport;
 
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.internal.tcnative.CertificateVerifier;
-import io.rollcall.server.identity.CertificateRefusedException;
-import io.rollcall.server.identity.HandshakeFailure.Reason;
+import io.rollcall.server.auth.cert.CertificateRefusedException;
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

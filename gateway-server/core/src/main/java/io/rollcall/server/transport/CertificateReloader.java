@@ -1,15 +1,15 @@
 package io.rollcall.server.transport;
 
-import io.rollcall.server.alarm.Alarm.AlarmType;
-import io.rollcall.server.alarm.Alarm.Subject;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.reload.FileWatch;
-import io.rollcall.server.reload.ReloadReports;
-import io.rollcall.server.reload.Reloadable;
-import io.rollcall.server.reload.WatchedFiles;
-import io.rollcall.server.reload.WatchedFiles.Outcome;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
+import io.rollcall.server.ops.reload.FileWatch;
+import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.reload.WatchedFiles;
+import io.rollcall.server.ops.reload.WatchedFiles.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -18,7 +18,7 @@ import java.util.List;
  * and audited like any other invalid request. By default, gRPC parses a request before the interceptors see it. If
  * parsing fails, gRPC returns UNKNOWN and logs a stack trace, which would let any node flood the log.
  */
-final class DeferredParsing {
+public final class DeferredParsing {
     /**
      * A marshaller that passes the raw message stream through unchanged. gRPC's own stream marshaller would copy the
      * message through an 8 KiB buffer. That copy is unnecessary here, because the stream is fully read before the call
@@ -38,7 +38,7 @@ final class DeferredParsing {
 
     private DeferredParsing() {}
 
-    static ServerServiceDefinition of(ServerServiceDefinition service) {
+    public static ServerServiceDefinition of(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
         service.getMethods().forEach(method -> methods.add(withRefusingMarshaller(method)));
         ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(

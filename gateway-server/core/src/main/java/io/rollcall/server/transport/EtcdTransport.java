@@ -6,7 +6,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.CertificateChain;
-import io.rollcall.server.identity.PemFile;
+import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.tls.ServerTrust;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

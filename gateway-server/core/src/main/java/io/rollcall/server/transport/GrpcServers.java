@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.List;
 
 /** Utilities shared by the gateway's gRPC servers. */
-final class GrpcServers {
+public final class GrpcServers {
     private GrpcServers() {}
 
     /** Adds interceptors so that a call passes through them in list order. */
-    static void intercept(NettyServerBuilder builder, List<ServerInterceptor> outermostFirst) {
+    public static void intercept(NettyServerBuilder builder, List<ServerInterceptor> outermostFirst) {
         // gRPC runs interceptors in the reverse of the order in which they were added.
         for (int i = outermostFirst.size() - 1; i >= 0; i--) {
             builder.intercept(outermostFirst.get(i));
@@ -25,7 +25,7 @@ final class GrpcServers {
      * @param options the command-line options that set the address, for use in the error message
      * @throws IllegalArgumentException if the address cannot be bound
      */
-    static void start(Server server, String host, int port, String options) {
+    public static void start(Server server, String host, int port, String options) {
         try {
             server.start();
         } catch (IOException e) {

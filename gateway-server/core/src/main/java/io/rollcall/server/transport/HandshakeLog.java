@@ -1,8 +1,8 @@
 package io.rollcall.server.transport;
 
-import io.rollcall.server.identity.HandshakeFailure;
-import io.rollcall.server.identity.HandshakeFailure.Reason;
-import io.rollcall.server.identity.PresentedCertificate;
+import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
+import io.rollcall.server.auth.cert.PresentedCertificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -7,7 +7,7 @@ import io.netty.handler.codec.haproxy.HAProxyProtocolException;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
-import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.auth.identity.CallIdentity;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 

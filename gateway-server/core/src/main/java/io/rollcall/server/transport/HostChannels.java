@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Builds gRPC channels to any host that {@link HostPort} accepts. gRPC's own resolver refuses names that {@link URI}
  * does not consider host names, such as {@code etcd_1}, although DNS and Docker Compose allow them.
  */
-final class HostChannels {
+public final class HostChannels {
     private static final String SCHEME = "rollcall-host";
 
     static {
@@ -31,7 +31,7 @@ final class HostChannels {
 
     private HostChannels() {}
 
-    static NettyChannelBuilder builder(HostPort address) {
+    public static NettyChannelBuilder builder(HostPort address) {
         return Host.isUriHost(address.host())
                 ? NettyChannelBuilder.forAddress(address.host(), address.port())
                 : NettyChannelBuilder.forTarget(SCHEME + ":///" + address);

@@ -1,11 +1,11 @@
 package io.rollcall.server.transport;
 
 import io.rollcall.adminui.ClientCertificates;
-import io.rollcall.server.identity.Authenticator;
-import io.rollcall.server.identity.CallIdentity;
-import io.rollcall.server.identity.ClientTrustManager;
-import io.rollcall.server.identity.Connection;
-import io.rollcall.server.identity.IdentityListener;
+import io.rollcall.server.auth.Authenticator;
+import io.rollcall.server.auth.Connection;
+import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.trust.ClientTrustManager;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.function.LongSupplier;

@@ -4,7 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
-import io.rollcall.server.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 
 /**
  * Wraps gRPC callbacks so that the process exits if a callback runs out of heap memory. Stream tracer factories and

@@ -11,7 +11,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.rollcall.net.Network;
-import io.rollcall.server.identity.CallIdentity;
+import io.rollcall.server.auth.identity.CallIdentity;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;

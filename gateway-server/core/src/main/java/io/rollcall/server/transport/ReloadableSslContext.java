@@ -3,7 +3,7 @@ package io.rollcall.server.transport;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
-import io.rollcall.server.identity.CertificateInfo;
+import io.rollcall.server.auth.cert.CertificateInfo;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
@@ -13,17 +13,17 @@ import javax.net.ssl.SSLSessionContext;
  * server, so this class delegates to an inner context that can be replaced. Each connection keeps the inner context
  * that was current when the connection was opened. This class is thread-safe.
  */
-final class ReloadableSslContext extends SslContext {
+public final class ReloadableSslContext extends SslContext {
     private record ActiveContext(SslContext context, List<CertificateInfo> certificates) {}
 
     private volatile ActiveContext active;
 
     /** @param certificates the certificate chain that {@code initial} presents, leaf first */
-    ReloadableSslContext(SslContext initial, List<CertificateInfo> certificates) {
+    public ReloadableSslContext(SslContext initial, List<CertificateInfo> certificates) {
         this.active = new ActiveContext(initial, certificates);
     }
 
-    void replace(SslContext next, List<CertificateInfo> certificates) {
+    public void replace(SslContext next, List<CertificateInfo> certificates) {
         active = new ActiveContext(next, certificates);
     }
 

@@ -1,9 +1,9 @@
 package io.rollcall.server.transport;
 
 import io.rollcall.pem.CertificateChain;
-import io.rollcall.server.identity.CertificateInfo;
-import io.rollcall.server.identity.CertificateStrength;
-import io.rollcall.server.identity.PemFile;
+import io.rollcall.server.auth.cert.CertificateInfo;
+import io.rollcall.server.auth.cert.CertificateStrength;
+import io.rollcall.server.auth.cert.PemFile;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A server's private key and certificate chain. The leaf comes first, and each certificate is issued by the next. */
-record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
+public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
     private static final String CERTIFICATE = "server certificate";
     private static final String KEY = "server key";
@@ -27,7 +27,7 @@ record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     /** The OIDs of serverAuth and anyExtendedKeyUsage (RFC 5280 §4.2.1.12). */
     private static final Set<String> SERVER_PURPOSES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
-    ServerCertificate {
+    public ServerCertificate {
         chain = List.copyOf(chain);
     }
 
@@ -37,7 +37,7 @@ record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
      * @throws IllegalArgumentException if clients would not accept the certificate at {@code now}; the message names
      *     the file
      */
-    static ServerCertificate load(Path certificate, Path privateKey, Instant now) {
+    public static ServerCertificate load(Path certificate, Path privateKey, Instant now) {
         List<X509Certificate> certificates = PemFile.certificates(CERTIFICATE, certificate);
         PrivateKey key = PemFile.privateKey(KEY, privateKey);
         if (!KEY_ALGORITHMS.contains(key.getAlgorithm())) {
@@ -123,7 +123,7 @@ record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Returns a summary of each certificate, in chain order. */
-    List<CertificateInfo> chainInfo() {
+    public List<CertificateInfo> chainInfo() {
         return chain.stream().map(CertificateInfo::of).toList();
     }
 }

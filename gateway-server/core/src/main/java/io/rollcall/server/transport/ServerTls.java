@@ -19,7 +19,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * suites that provide forward secrecy and authenticated encryption (RFC 9325 §4.2). Client certificates are required,
  * and session resumption is disabled (see {@link TlsDefaults}).
  */
-final class ServerTls {
+public final class ServerTls {
     static {
         TlsDefaults.apply();
     }
@@ -40,7 +40,7 @@ final class ServerTls {
      * The type of the in-memory key store that passes the private key to the TLS library. JKS is used instead of the
      * default, PKCS12, which would run 10,000 rounds of key derivation to protect a key store that is never saved.
      */
-    static final String KEY_STORE_TYPE = "JKS";
+    public static final String KEY_STORE_TYPE = "JKS";
 
     private ServerTls() {}
 
@@ -50,7 +50,7 @@ final class ServerTls {
      * @throws IllegalStateException if the native TLS library is unavailable. The gateway deliberately does not fall
      *     back to the JDK's TLS implementation.
      */
-    static SslContext context(ServerCertificate certificate, X509ExtendedTrustManager trust, Settings settings) {
+    public static SslContext context(ServerCertificate certificate, X509ExtendedTrustManager trust, Settings settings) {
         if (!OpenSsl.isAvailable()) {
             throw new IllegalStateException(
                     "the native TLS library (netty-tcnative) is not available on this system",

@@ -12,9 +12,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ServerChannel;
 import io.netty.util.AttributeKey;
 import io.rollcall.net.Network;
+import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.error.ReplyBudget;
-import io.rollcall.server.identity.IdentityListener;
-import io.rollcall.server.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class SocketTracker implements AutoCloseable {
     private static final Duration CLOSE_GRACE_PERIOD = Duration.ofSeconds(1);
 
     /** The maximum number of open connections on the peer port. Each other gateway needs only one. */
-    static final int MAX_PEER_CONNECTIONS = 128;
+    public static final int MAX_PEER_CONNECTIONS = 128;
 
     private record AddressPair(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
@@ -104,7 +104,7 @@ public final class SocketTracker implements AutoCloseable {
     }
 
     /** Returns a builder for a server whose sockets this tracker manages. */
-    NettyServerBuilder serverBuilder(String host, int port) {
+    public NettyServerBuilder serverBuilder(String host, int port) {
         return NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
                 .channelFactory(this::newServerChannel)
                 .bossEventLoopGroup(eventLoops.acceptor())

@@ -6,7 +6,7 @@ package io.rollcall.server.transport;
  *
  * <p>Resumption is disabled through system properties, which cover every TLS context in the process, including those of
  * the JDK's TLS implementation. In case the properties are set too late to take effect,
- * {@link io.rollcall.server.identity.grpc.IdentityInterceptor} also refuses calls on connections without a certificate.
+ * {@link io.rollcall.server.auth.grpc.IdentityInterceptor} also refuses calls on connections without a certificate.
  */
 public final class TlsDefaults {
     private TlsDefaults() {}

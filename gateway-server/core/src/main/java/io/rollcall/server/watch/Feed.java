@@ -1,8 +1,8 @@
 package io.rollcall.server.watch;
 
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.identity.HandshakeFailure.Reason;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -46,7 +46,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
         this(RegistryStore.RETAINED_ENTRIES, RegistryStore.RETAINED_BYTES, maxWatchers, PROGRESS_INTERVAL, pool, nanos);
     }
 
-    Feed(
+    public Feed(
             int maxEntries,
             long maxBytes,
             ToIntFunction<NamespaceName> maxWatchers,
@@ -113,12 +113,12 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     /** Returns the executor that sends messages. */
-    Executor pool() {
+    public Executor pool() {
         return pool;
     }
 
     /** Adds a watcher. Nothing is sent until the caller invokes {@link Watcher#wake} on the returned subscription. */
-    Subscription subscribe(NamespaceName namespace, ResumePoint from, WatchSink sink) {
+    public Subscription subscribe(NamespaceName namespace, ResumePoint from, WatchSink sink) {
         Subscription subscription = new Subscription(of(namespace), from, sink, nanos);
         subscription.start();
         return subscription;

@@ -2,9 +2,9 @@ package io.rollcall.server.watch;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.watchdog.OutOfMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,15 +10,15 @@ import java.util.OptionalLong;
  * @param resyncReason the reason why the watcher must discard the state that it has cached, or empty if no resync is
  *     needed
  */
-record ResumePoint(OptionalLong after, Optional<String> resyncReason) {
+public record ResumePoint(OptionalLong after, Optional<String> resyncReason) {
 
     /** Returns the starting point for a watcher that has no state. */
-    static ResumePoint snapshot() {
+    public static ResumePoint snapshot() {
         return new ResumePoint(OptionalLong.empty(), Optional.empty());
     }
 
     /** Returns the starting point for a watcher that must discard its state. */
-    static ResumePoint resync(String reason) {
+    public static ResumePoint resync(String reason) {
         return new ResumePoint(OptionalLong.empty(), Optional.of(reason));
     }
 
@@ -27,7 +27,7 @@ record ResumePoint(OptionalLong after, Optional<String> resyncReason) {
      * state if {@code after} is higher than the current revision, or if the two registry ids differ. Revisions from
      * different registries are not comparable.
      */
-    static ResumePoint resume(long after, String registryId, long current, String currentRegistryId) {
+    public static ResumePoint resume(long after, String registryId, long current, String currentRegistryId) {
         if (!registryId.equals(currentRegistryId)) {
             return resync("the request's registry_id does not match the current registry");
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * message for a watcher that stops reading (W2). If the history drops changes that the watcher still needs, the watcher
  * must resync: it discards its state and receives a new snapshot (W1).
  */
-final class Subscription extends Watcher {
+public final class Subscription extends Watcher {
     private static final int MAX_BATCH_SIZE = 256;
 
     private final History history;
@@ -56,7 +56,7 @@ final class Subscription extends Watcher {
      * Called when the stream can accept another message. Schedules a send only if a message is waiting, because this
      * callback fires after every message and there is usually nothing left to send.
      */
-    void onReady() {
+    public void onReady() {
         if (awaitsReady) {
             wake();
         }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** The outbound side of a watch stream. Methods never block, and must be called by one thread at a time. */
-interface WatchSink {
+public interface WatchSink {
 
     /**
      * Returns whether all previous messages have been written. Callers should not build another message until this is

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
+import io.rollcall.server.auth.cert.PresentedCertificate;
 import io.rollcall.server.error.Refusal;
-import io.rollcall.server.identity.HandshakeFailure;
-import io.rollcall.server.identity.HandshakeFailure.Reason;
-import io.rollcall.server.identity.PresentedCertificate;
 import io.rollcall.server.namespace.NamespaceName;
 import java.net.InetSocketAddress;
 import java.time.Duration;

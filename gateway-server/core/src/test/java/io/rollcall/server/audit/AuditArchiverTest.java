@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.alarm.Alarm;
-import io.rollcall.server.alarm.Alarm.AlarmType;
-import io.rollcall.server.alarm.Alarm.Subject;
-import io.rollcall.server.alarm.Alarms;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
+import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.testing.CompressedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.alarm.Alarms;
-import io.rollcall.server.identity.CallIdentity;
-import io.rollcall.server.identity.Caller;
+import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.testing.TestTicker;
 import java.nio.file.Path;

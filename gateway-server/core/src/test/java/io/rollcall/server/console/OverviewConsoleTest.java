@@ -8,7 +8,7 @@ import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.store.InMemoryStore;
+import io.rollcall.server.store.memory.InMemoryStore;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;

@@ -5,9 +5,9 @@ import static io.rollcall.server.testing.GeneratedDocs.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
-import io.rollcall.server.alarm.Alarm.AlarmType;
+import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.error.Refusal;
-import io.rollcall.server.identity.HandshakeFailure;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.GeneratedDocs;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.store.InMemoryStore;
+import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.TestTicker;
 import java.security.SecureRandom;
 import java.time.Clock;

@@ -1,10 +1,10 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
-import io.rollcall.server.identity.CallIdentity;
 import io.rollcall.server.namespace.NodeId;
 import java.time.Instant;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.rollcall.server.registry;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.store.InMemoryStore;
+import io.rollcall.server.store.memory.InMemoryStore;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.api.registry.EncodedLists;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.grpc.EncodedLists;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.watchdog.FakeProcessExit;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
-import io.rollcall.server.watchdog.FakeProcessExit;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;

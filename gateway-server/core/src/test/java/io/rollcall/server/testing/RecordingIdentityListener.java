@@ -1,13 +1,13 @@
 package io.rollcall.server.testing;
 
 import io.grpc.Attributes;
+import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.auth.cert.PresentedCertificate;
+import io.rollcall.server.auth.grpc.ConnectionIdentifier;
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.identity.CallIdentity;
-import io.rollcall.server.identity.HandshakeFailure;
-import io.rollcall.server.identity.IdentityListener;
-import io.rollcall.server.identity.PresentedCertificate;
-import io.rollcall.server.identity.grpc.ConnectionIdentifier;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -25,20 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
  * Base class for tests that call the gRPC endpoint over real sockets and TLS. It sets up two namespaces, alpha and
  * beta, each with a node 3.
  */
-abstract class EndpointTestBase {
+public abstract class EndpointTestBase {
     static final Instant NOW = Instant.now();
-    static final HeartbeatRequest HEARTBEAT =
+    public static final HeartbeatRequest HEARTBEAT =
             HeartbeatRequest.newBuilder().setNodeId(3).build();
 
     static DevCerts certs;
     static DevNamespace alpha;
     static DevNamespace beta;
     /** Node 3 of the namespace alpha. */
-    static DevCredentials node;
+    public static DevCredentials node;
 
     final TestClock clock = new TestClock(NOW);
-    final EchoService echo = new EchoService();
-    TestNodePort endpoint;
+    public final EchoService echo = new EchoService();
+    public TestNodePort endpoint;
 
     @BeforeAll
     static void issueCertificates(@TempDir Path directory) {
@@ -59,11 +59,11 @@ abstract class EndpointTestBase {
         endpoint.close();
     }
 
-    static StatusRuntimeException catchRefusal(Runnable call) {
+    public static StatusRuntimeException catchRefusal(Runnable call) {
         return catchThrowableOfType(StatusRuntimeException.class, call::run);
     }
 
-    static void assertRefused(Refusal expected, Runnable call) {
+    public static void assertRefused(Refusal expected, Runnable call) {
         StatusRuntimeException refused = catchRefusal(call);
         assertThat(refused).as("the call must be refused").isNotNull();
         assertThat(TestNodePort.reason(refused)).as(refused.getMessage()).isEqualTo(expected.name());

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
 /** An executor that queues its tasks until the test runs them. */
-final class QueueingExecutor implements Executor {
+public final class QueueingExecutor implements Executor {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
     @Override
@@ -16,7 +16,7 @@ final class QueueingExecutor implements Executor {
         return tasks.size();
     }
 
-    void runAll() {
+    public void runAll() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }

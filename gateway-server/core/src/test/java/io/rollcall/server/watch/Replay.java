@@ -38,7 +38,7 @@ public final class Replay {
     }
 
     /** @param recordsChanges whether to record every applied change */
-    Replay(boolean recordsChanges) {
+    public Replay(boolean recordsChanges) {
         this.recordsChanges = recordsChanges;
     }
 
@@ -127,7 +127,7 @@ public final class Replay {
                 : change;
     }
 
-    static NodeInfo withoutLastSeen(NodeInfo node) {
+    public static NodeInfo withoutLastSeen(NodeInfo node) {
         return node.toBuilder().clearLastSeen().build();
     }
 

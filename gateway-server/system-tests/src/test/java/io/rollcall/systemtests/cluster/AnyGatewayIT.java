@@ -21,7 +21,7 @@ import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.identity.PemFile;
+import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.ConsoleHttp;

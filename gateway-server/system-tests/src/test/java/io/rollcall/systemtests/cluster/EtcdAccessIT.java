@@ -11,7 +11,7 @@ import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.identity.PemFile;
+import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayJvm;

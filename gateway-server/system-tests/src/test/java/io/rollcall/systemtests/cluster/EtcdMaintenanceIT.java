@@ -11,9 +11,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.watch.Replay;
-import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;

@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
+import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.watch.Replay;
-import io.rollcall.server.watch.TestWatchClient;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.v1.GetStatsRequest;

@@ -6,7 +6,7 @@ import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.Subscription;
 import io.rollcall.adminui.ThreadMonitor;
-import io.rollcall.server.store.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteConsoleStore;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -9,7 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.server.registry.AuditEnd.Lines;
-import io.rollcall.server.store.SqliteStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;

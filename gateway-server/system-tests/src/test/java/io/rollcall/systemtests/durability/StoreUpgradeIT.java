@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
-import io.rollcall.server.store.StoreDumps;
+import io.rollcall.server.store.sqlite.StoreDumps;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.MemberChannel;

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.server.identity.PemFile;
+import io.rollcall.server.auth.cert.PemFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;

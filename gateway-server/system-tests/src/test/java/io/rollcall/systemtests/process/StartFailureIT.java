@@ -3,7 +3,7 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.FailingStartGateway;
-import io.rollcall.server.store.Backup;
+import io.rollcall.server.store.sqlite.Backup;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;

@@ -5,7 +5,7 @@ import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.Row;
-import io.rollcall.server.store.SqliteStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,96 @@
+package io.rollcall.server.api.heartbeat;
+
+import io.rollcall.server.api.registry.ReplyEnvelope;
+import io.rollcall.server.liveness.DuplicateNodeDetector;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.SessionEnd.Reason;
+import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.SessionEnd;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the replies to heartbeats. An acknowledgment depends only on the namespace's state, so one acknowledgment is
+ * built per revision and shared by all nodes. As a result, a heartbeat allocates almost nothing. Thread-safe.
+ */
+final class HeartbeatMessages {
+    private final Registry registry;
+    private final DuplicateNodeDetector duplicates;
+    private final ReplyEnvelope envelope;
+    private final Map<NamespaceName, Acknowledgements> acknowledgements = new ConcurrentHashMap<>();
+
+    /** @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced */
+    HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates) {
+        this.registry = registry;
+        this.duplicates = duplicates;
+        this.envelope = new ReplyEnvelope(registry.id());
+    }
+
+    /** A cached acknowledgment and the revision for which it was built. */
+    private record Acknowledgement(long revision, HeartbeatResponse response) {}
+
+    /** The number of acknowledgments sent for one namespace, and the cached acknowledgment. */
+    private static final class Acknowledgements {
+        private final LongAdder sent = new LongAdder();
+        private volatile @Nullable Acknowledgement latest;
+    }
+
+    /** @param renewed whether the heartbeat renewed a lease */
+    HeartbeatResponse reply(NamespaceName namespace, NodeId id, long incarnationNumber, boolean renewed) {
+        return renewed ? acknowledged(namespace) : notFound(namespace, id, incarnationNumber);
+    }
+
+    HeartbeatResponse acknowledged(NamespaceName namespace) {
+        NamespaceState state = registry.of(namespace).state();
+        Acknowledgements entry = acknowledgements.get(namespace);
+        if (entry == null) {
+            entry = acknowledgements.computeIfAbsent(namespace, absent -> new Acknowledgements());
+        }
+        entry.sent.increment();
+        Acknowledgement cached = entry.latest;
+        if (cached == null || cached.revision() != state.revision()) {
+            cached = new Acknowledgement(
+                    state.revision(),
+                    encoded(response(state).setStatus("acknowledged").build()));
+            entry.latest = cached;
+        }
+        return cached.response();
+    }
+
+    /**
+     * Returns a copy of the response in which the strings are already encoded as UTF-8. Protobuf then does not have to
+     * encode them each time the cached response is sent.
+     */
+    private static HeartbeatResponse encoded(HeartbeatResponse response) {
+        return response.toBuilder()
+                .setStatusBytes(response.getStatusBytes())
+                .setRegistryIdBytes(response.getRegistryIdBytes())
+                .build();
+    }
+
+    /** Returns the number of heartbeats that this gateway has acknowledged in the given namespace. */
+    long acknowledgedCount(NamespaceName namespace) {
+        Acknowledgements entry = acknowledgements.get(namespace);
+        return entry == null ? 0 : entry.sent.sum();
+    }
+
+    HeartbeatResponse notFound(NamespaceName namespace, NodeId id, long incarnationNumber) {
+        NamespaceState state = registry.of(namespace).state();
+        Optional<Reason> reason = state.endedSessions().of(id, incarnationNumber);
+        if (reason.filter(Reason.REPLACED::equals).isPresent()) {
+            duplicates.recordStaleHeartbeat(namespace, id);
+        }
+        SessionEnd ended = reason.map(Reason::name).map(SessionEnd::valueOf).orElse(SessionEnd.UNKNOWN);
+        return response(state).setStatus("not_found").setEnded(ended).build();
+    }
+
+    private HeartbeatResponse.Builder response(NamespaceState state) {
+        return envelope.stamp(HeartbeatResponse.newBuilder(), state);
+    }
+}

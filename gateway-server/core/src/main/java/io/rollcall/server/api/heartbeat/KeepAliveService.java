@@ -1,0 +1,237 @@
+package io.rollcall.server.api.heartbeat;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.liveness.Lease;
+import io.rollcall.server.liveness.LeaseSweeper;
+import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.NamespaceLeases;
+import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.liveness.RenewableSession;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.v1.HeartbeatRequest;
+import io.rollcall.v1.HeartbeatResponse;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles one KeepAlive stream. Each heartbeat gets the same reply as a unary Heartbeat call, and a {@code not_found}
+ * reply completes the stream. If the stream closes for any other reason, the node's lease records that the stream is
+ * broken. The {@link LeaseSweeper} then marks the node as suspected, unless another heartbeat arrives within a grace
+ * period.
+ *
+ * <p>The next heartbeat is requested only after the previous reply has been sent, so a client that stops reading holds
+ * little memory.
+ *
+ * <p>gRPC runs the callbacks of a stream one at a time. However, if a heartbeat's outcome is not known immediately, its
+ * reply is deferred and sent from another thread. No further heartbeat is read in the meantime, so only the close and
+ * readiness callbacks can run concurrently with that thread. These callbacks are therefore synchronized.
+ */
+final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
+    private final Caller caller;
+    private final Leases leases;
+    private final RemoteLeases remoteLeases;
+    private final NoOwnerRetry retry;
+    private final HeartbeatMessages messages;
+    private final ServerCallStreamObserver<HeartbeatResponse> reply;
+    private final Executor deferredExecutor;
+    /**
+     * The node session that was renewed by the last acknowledged heartbeat. Null before the first acknowledgment. Reset
+     * to null once the session has been notified that the stream closed.
+     */
+    private @Nullable RenewableSession lastSession;
+
+    private long lastRenewedAt;
+    private boolean isReplyQueued;
+    /**
+     * Whether the reply to a heartbeat is deferred because its outcome is not known yet. While a reply is deferred,
+     * this field and the following fields are guarded by {@code this}.
+     */
+    private boolean isOutcomePending;
+
+    private boolean isHalfClosed;
+    private volatile boolean isClosed;
+
+    private KeepAliveService(
+            Caller caller,
+            Leases leases,
+            RemoteLeases remoteLeases,
+            NoOwnerRetry retry,
+            HeartbeatMessages messages,
+            ServerCallStreamObserver<HeartbeatResponse> reply,
+            Executor deferredExecutor) {
+        this.caller = caller;
+        this.leases = leases;
+        this.remoteLeases = remoteLeases;
+        this.retry = retry;
+        this.messages = messages;
+        this.reply = reply;
+        this.deferredExecutor = deferredExecutor;
+    }
+
+    /** @param deferredExecutor the executor that sends a reply if the heartbeat's outcome was not known immediately */
+    static KeepAliveService open(
+            Caller caller,
+            Leases leases,
+            RemoteLeases remoteLeases,
+            NoOwnerRetry retry,
+            HeartbeatMessages messages,
+            ServerCallStreamObserver<HeartbeatResponse> reply,
+            Executor deferredExecutor) {
+        KeepAliveService stream =
+                new KeepAliveService(caller, leases, remoteLeases, retry, messages, reply, deferredExecutor);
+        reply.disableAutoRequest();
+        reply.setOnReadyHandler(stream::onReplySent);
+        reply.setOnCancelHandler(stream::onStreamClosed);
+        reply.setOnCloseHandler(stream::onStreamClosed);
+        reply.request(1);
+        return stream;
+    }
+
+    @Override
+    public void onNext(HeartbeatRequest request) {
+        NodeId id = NodeId.of(request.getNodeId());
+        NamespaceLeases namespaceLeases = leases.find(caller.namespace());
+        if (namespaceLeases != null) {
+            Lease lease = namespaceLeases.find(id, request.getIncarnation());
+            long now = leases.now();
+            if (lease != null && namespaceLeases.tryRenew(lease, now)) {
+                acknowledge(lease, now);
+                return;
+            }
+        }
+        isOutcomePending = true;
+        CompletableFuture<Optional<Renewal>> outcome = retry.execute(() -> renew(id, request.getIncarnation()));
+        // If the outcome is not known yet, another thread will complete the future. That thread may hold another
+        // stream's lock, so use the executor to send the error if the heartbeat is refused.
+        Executor refusalExecutor = outcome.isDone() ? Runnable::run : deferredExecutor;
+        var unused = outcome.whenComplete((renewal, failure) -> {
+            if (failure != null) {
+                refusalExecutor.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
+            } else {
+                sendDeferredReply(renewal.orElse(null), id, request.getIncarnation());
+            }
+        });
+    }
+
+    /** A successful renewal of a session's lease, and the time of the renewal on the monotonic clock. */
+    private record Renewal(RenewableSession session, long at) {}
+
+    /**
+     * Renews the lease locally if this gateway owns the namespace, and otherwise forwards the heartbeat to the owner.
+     * Ownership is checked on each attempt, because the owner may change between retries.
+     */
+    private CompletableFuture<Optional<Renewal>> renew(NodeId id, long incarnationNumber) {
+        if (isClosed) {
+            // Do not renew the lease if the stream has closed. The caller's credentials may have been revoked while
+            // this heartbeat was waiting to be retried (I2).
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        long now = leases.now();
+        NamespaceLeases namespaceLeases = leases.find(caller.namespace());
+        if (namespaceLeases == null) {
+            return remoteLeases
+                    .renew(caller.namespace(), id, incarnationNumber)
+                    .thenApply(session -> session.map(it -> new Renewal(it, now)));
+        }
+        Optional<Lease> lease = Optional.ofNullable(namespaceLeases.find(id, incarnationNumber));
+        CompletableFuture<Boolean> outcome = namespaceLeases.renewAsync(lease.orElse(null), now);
+        return outcome.thenApplyAsync(
+                renewed -> lease.filter(it -> renewed).map(it -> new Renewal(it, now)),
+                outcome.isDone() ? Runnable::run : deferredExecutor); // keep this work off the registry's writer thread
+    }
+
+    private void acknowledge(Lease lease, long now) {
+        lastSession = lease;
+        lastRenewedAt = now;
+        reply.onNext(messages.acknowledged(caller.namespace()));
+        isReplyQueued = !reply.isReady();
+        if (!isReplyQueued) {
+            reply.request(1);
+        }
+    }
+
+    private void completeNotFound(NodeId id, long incarnationNumber) {
+        isClosed = true;
+        reply.onNext(messages.notFound(caller.namespace(), id, incarnationNumber));
+        reply.onCompleted();
+    }
+
+    /**
+     * Sends a heartbeat reply whose outcome was not known immediately. If the stream has closed in the meantime, sends
+     * nothing and records in the node's lease that the stream is broken.
+     */
+    private synchronized void sendDeferredReply(@Nullable Renewal renewal, NodeId id, long incarnationNumber) {
+        isOutcomePending = false;
+        if (renewal != null) {
+            lastSession = renewal.session();
+            lastRenewedAt = renewal.at();
+        }
+        if (isClosed) {
+            onStreamClosed();
+            return;
+        }
+        try {
+            if (renewal == null) {
+                completeNotFound(id, incarnationNumber);
+                return;
+            }
+            reply.onNext(messages.acknowledged(caller.namespace()));
+            if (isHalfClosed) {
+                onCompleted();
+                return;
+            }
+            isReplyQueued = true; // set before checking isReady(), because onReplySent() may run concurrently
+            if (reply.isReady()) {
+                onReplySent();
+            }
+        } catch (RuntimeException e) {
+            refuse(e); // fail the stream, because the executor would not report the exception to the client
+        }
+    }
+
+    private synchronized void refuse(Throwable cause) {
+        if (!isClosed) {
+            isClosed = true;
+            reply.onError(cause);
+        }
+    }
+
+    private synchronized void onReplySent() {
+        if (isReplyQueued) {
+            isReplyQueued = false;
+            reply.request(1);
+        }
+    }
+
+    /** Called when the client half-closes the stream. Completes the stream once any deferred reply has been sent. */
+    @Override
+    public synchronized void onCompleted() {
+        isHalfClosed = true;
+        if (!isOutcomePending) {
+            boolean wasClosed = isClosed;
+            onStreamClosed();
+            if (!wasClosed) {
+                reply.onCompleted();
+            }
+        }
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        onStreamClosed();
+    }
+
+    private synchronized void onStreamClosed() {
+        isClosed = true;
+        RenewableSession session = lastSession;
+        lastSession = null;
+        if (session != null) {
+            session.recordBrokenStream(lastRenewedAt, leases.now());
+        }
+    }
+}

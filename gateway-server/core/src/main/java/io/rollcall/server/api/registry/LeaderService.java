@@ -1,0 +1,71 @@
+package io.rollcall.server.api.registry;
+
+import io.grpc.stub.StreamObserver;
+import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.error.DeferredRefusal;
+import io.rollcall.server.error.Replies;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.LeaderClaims;
+import io.rollcall.server.registry.LeaseKeeper;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RateLimitedCommand;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.v1.GetLeaderResponse;
+import io.rollcall.v1.UpdateLeaderRequest;
+import io.rollcall.v1.UpdateLeaderResponse;
+import java.time.Clock;
+
+/** Implements GetLeader and UpdateLeader. The caller's identity comes from the current gRPC context. Thread-safe. */
+public final class LeaderService {
+    private final Registry registry;
+    private final LeaderClaims claims;
+    private final RegistryMessages messages;
+    private final ReplyEnvelope envelope;
+    private final Clock clock;
+
+    /** @param claims records each node's most recent leader report */
+    public LeaderService(Registry registry, LeaseKeeper leases, LeaderClaims claims, Clock clock) {
+        this.registry = registry;
+        this.claims = claims;
+        this.messages = new RegistryMessages(leases, clock);
+        this.envelope = new ReplyEnvelope(registry.id());
+        this.clock = clock;
+    }
+
+    public void getLeader(StreamObserver<GetLeaderResponse> reply) {
+        NamespaceName namespace = CurrentCall.caller().namespace();
+        NamespaceState state = registry.of(namespace).state();
+        GetLeaderResponse.Builder response = envelope.stamp(GetLeaderResponse.newBuilder(), state);
+        messages.conflict(state).ifPresent(response::setConflict);
+        messages.leader(namespace, state)
+                .ifPresentOrElse(response::setLeader, () -> response.setMessage("no leader is known"));
+        Replies.send(reply, response.build());
+    }
+
+    public void updateLeader(UpdateLeaderRequest request, StreamObserver<UpdateLeaderResponse> reply) {
+        Caller.NodeCaller caller = CurrentCall.node();
+        NodeId leader = NodeFields.nodeId("leader_id", request.getLeaderId());
+        long term = request.hasTerm() ? NodeFields.atLeast("term", request.getTerm(), 1) : 0;
+        ReportLeader report = new ReportLeader(caller.node(), request.getIncarnation(), leader, term, clock.instant());
+        Command<ReportLeader.Report> command =
+                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), report, result -> false);
+        NamespaceRegistry namespace = registry.of(caller.namespace());
+        Replies.send(reply, namespace.submit(CurrentCall.identity(), command), result -> {
+            claims.recordReport(namespace, report, result);
+            return toResponse(result);
+        });
+    }
+
+    private UpdateLeaderResponse toResponse(ReportLeader.Report report) {
+        return envelope.stamp(UpdateLeaderResponse.newBuilder(), report.state())
+                .setStatus(report.accepted() ? "updated" : "failed")
+                .setLeaderId(RegistryMessages.leaderId(report.state()))
+                .setMessage(report.message())
+                .build();
+    }
+}

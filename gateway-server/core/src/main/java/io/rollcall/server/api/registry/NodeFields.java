@@ -1,0 +1,148 @@
+package io.rollcall.server.api.registry;
+
+import io.rollcall.net.BadAddressException;
+import io.rollcall.net.Host;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeQuery;
+import io.rollcall.server.registry.NodeStatus;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Validates request fields before they are used. An invalid field is refused with {@link Refusal#BAD_FIELD} and a
+ * message that names the field and the expected value. Messages never quote strings from the request, which may be
+ * malicious.
+ */
+final class NodeFields {
+    static final int MAX_CAPABILITIES = 64;
+    static final int MAX_METADATA_ENTRIES = 64;
+    static final int MAX_METADATA_BYTES = 16 << 10;
+    static final int MAX_NAME_LENGTH = 128;
+    static final int MAX_METADATA_VALUE_LENGTH = 1024;
+    static final int MAX_REASON_LENGTH = 512;
+    static final int MAX_PAGE_SIZE = 10_000;
+    private static final int MAX_PORT = 65535;
+
+    private NodeFields() {}
+
+    static NodeId nodeId(String field, int value) {
+        if (value < 1) {
+            throw invalid(field + ": " + value + " (expected: " + NodeId.RANGE + ")");
+        }
+        return NodeId.of(value);
+    }
+
+    /**
+     * Validates the details with which a node registers.
+     *
+     * @param ipAddress the node's IP address or host name. The value is converted to canonical form without brackets,
+     *     because other nodes connect to this address and compare it with other addresses
+     */
+    static NodeDetails details(String ipAddress, int port, List<String> capabilities, Map<String, String> metadata) {
+        String host = host(ipAddress);
+        if (port < 1 || port > MAX_PORT) {
+            throw invalid("port: " + port + " (expected: 1 to " + MAX_PORT + ")");
+        }
+        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        capabilities.forEach(capability -> checkText("capabilities", capability, 1, MAX_NAME_LENGTH));
+        atMost("metadata", metadata.size(), MAX_METADATA_ENTRIES, "entries");
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            checkText("metadata keys", entry.getKey(), 1, MAX_NAME_LENGTH);
+            checkText("metadata values", entry.getValue(), 0, MAX_METADATA_VALUE_LENGTH);
+        }
+        NodeDetails details = new NodeDetails(host, port, capabilities, metadata);
+        atMost("metadata", details.metadataBytes(), MAX_METADATA_BYTES, "bytes in total");
+        return details;
+    }
+
+    private static String host(String ipAddress) {
+        try {
+            return Host.connectable(ipAddress);
+        } catch (BadAddressException e) {
+            throw invalid("ip_address: invalid address (expected: " + e.expected() + ")");
+        }
+    }
+
+    /**
+     * Validates the filters of a GetNodes request and converts them to a query. Each of {@code statusNames} must be a
+     * status string of the gRPC API.
+     */
+    static NodeQuery query(List<String> statusNames, List<String> capabilities, int exceptId) {
+        Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
+        for (String statusName : statusNames) {
+            statuses.add(NodeStatus.fromWireName(statusName)
+                    .orElseThrow(() ->
+                            invalid("statuses: unknown status (expected: any of " + NodeStatus.wireNames() + ")")));
+        }
+        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        return new NodeQuery(statuses, new HashSet<>(capabilities), (int) atLeast("requesting_node_id", exceptId, 0));
+    }
+
+    /**
+     * Validates and returns a page size. A size of 0 requests all nodes in one page and is converted to
+     * {@link Integer#MAX_VALUE}.
+     */
+    static int pageSize(int size) {
+        if (size < 0 || size > MAX_PAGE_SIZE) {
+            throw invalid("page_size: " + size + " (expected: 1 to " + MAX_PAGE_SIZE + ", or 0 for all nodes)");
+        }
+        return size == 0 ? Integer.MAX_VALUE : size;
+    }
+
+    /** Validates the reason that an operator gives for resetting a namespace's bootstrap state. */
+    static String reason(String text) {
+        checkText("reason", text, 1, MAX_REASON_LENGTH);
+        return text;
+    }
+
+    static long atLeast(String field, long value, long min) {
+        if (value < min) {
+            throw invalid(field + ": " + value + " (expected: " + min + " or more)");
+        }
+        return value;
+    }
+
+    private static void atMost(String field, int count, int max, String unit) {
+        if (count > max) {
+            throw invalid(field + ": " + count + " " + unit + " (expected: at most " + max + ")");
+        }
+    }
+
+    private static void checkText(String field, String text, int min, int max) {
+        if (text.length() < min || text.length() > max) {
+            throw invalid(field + ": " + text.length() + " characters (expected: " + min + " to " + max + ")");
+        }
+        if (text.codePoints().anyMatch(NodeFields::isInvisible)) {
+            throw invalid(
+                    field + ": contains a non-printable character (expected: no control or formatting characters)");
+        }
+    }
+
+    /**
+     * Returns whether the code point is not printable. That covers control characters, formatting characters such as
+     * bidirectional overrides, lone surrogates, private-use and unassigned code points, and line and paragraph
+     * separators.
+     */
+    private static boolean isInvisible(int codePoint) {
+        return switch (Character.getType(codePoint)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.SURROGATE,
+                    Character.PRIVATE_USE,
+                    Character.UNASSIGNED,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR -> true;
+            default -> false;
+        };
+    }
+
+    private static RefusedException invalid(String message) {
+        return Refusal.BAD_FIELD.because(message);
+    }
+}

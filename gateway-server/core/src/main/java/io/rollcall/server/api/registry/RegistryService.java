@@ -1,0 +1,274 @@
+package io.rollcall.server.api.registry;
+
+import io.grpc.stub.StreamObserver;
+import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.Settings;
+import io.rollcall.server.error.DeferredRefusal;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.Replies;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.admission.ReadCost;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.LeaseKeeper;
+import io.rollcall.server.registry.LostBranchDetector;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeQuery;
+import io.rollcall.server.registry.RateLimitedCommand;
+import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.server.registry.ResetBootstrap;
+import io.rollcall.v1.GetNodesRequest;
+import io.rollcall.v1.GetNodesResponse;
+import io.rollcall.v1.GetStatsResponse;
+import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.RemoveNodeRequest;
+import io.rollcall.v1.RemoveNodeResponse;
+import io.rollcall.v1.ResetBootstrapRequest;
+import io.rollcall.v1.ResetBootstrapResponse;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements RegisterNode, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's identity comes from the
+ * current gRPC context. Thread-safe.
+ */
+public final class RegistryService {
+    private static final Logger log = LoggerFactory.getLogger(RegistryService.class);
+    private static final double MILLIS_PER_SECOND = 1e3;
+
+    /**
+     * Lists of up to this many nodes are built on the event loop. Building such a list takes about 10 µs if the encoded
+     * nodes are cached, or 1 ms if not.
+     */
+    static final int MAX_INLINE_NODES = 1_024;
+
+    private final Registry registry;
+    private final LeaseKeeper leases;
+    private final Settings settings;
+    private final NamespaceQuotas quotas;
+    private final LostBranchDetector lostBranches;
+    private final Executor listExecutor;
+    private final RegistryMessages messages;
+    private final NodeLists lists;
+    private final ReplyEnvelope envelope;
+    private final Clock clock;
+    private final Instant startedAt;
+
+    /**
+     * @param listExecutor the executor that builds replies with node lists, to keep that work off the writer thread and
+     *     the event loops, which all tenants share
+     * @param nanos the monotonic clock
+     */
+    public RegistryService(
+            Registry registry,
+            LeaseKeeper leases,
+            Settings settings,
+            NamespaceQuotas quotas,
+            LostBranchDetector lostBranches,
+            Executor listExecutor,
+            Clock clock,
+            LongSupplier nanos) {
+        this.registry = registry;
+        this.leases = leases;
+        this.settings = settings;
+        this.quotas = quotas;
+        this.lostBranches = lostBranches;
+        this.listExecutor = listExecutor;
+        this.messages = new RegistryMessages(leases, clock);
+        this.lists = new NodeLists(messages, nanos);
+        this.envelope = new ReplyEnvelope(registry.id());
+        this.clock = clock;
+        this.startedAt = clock.instant();
+    }
+
+    public void registerNode(RegisterNodeRequest request, StreamObserver<EncodedReply> reply) {
+        Caller caller = CurrentCall.caller();
+        NodeId id = NodeId.of(request.getNodeId());
+        NamespaceName namespace = caller.namespace();
+        NodeDetails details = NodeFields.details(
+                request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
+        long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
+        long limit = request.hasNodesLimit()
+                ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
+                : Long.MAX_VALUE;
+        Command<RegisterNode.Registration> command = RateLimitedCommand.wrapIfLimited(
+                DeferredRefusal.current(),
+                new RegisterNode(
+                        id, details, request.getIncarnation(), memberOfEpoch, quotas.of(namespace), clock.instant()),
+                RegisterNode.Registration::isIncarnationOnly);
+        CompletableFuture<RegisterNode.Registration> registered = registry.of(namespace)
+                .submit(CurrentCall.identity(), command)
+                // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
+                .thenCompose(registration -> leases.renew(namespace, id, request.getIncarnation())
+                        .thenApply(isLeaseValid -> requireLive(registration, isLeaseValid)));
+        ReadCost cost = ReadCost.current();
+        Function<RegisterNode.Registration, EncodedReply> toReply =
+                registration -> registrationReply(namespace, registration, limit, cost);
+        if (registered.isDone() && isSmall(registry.of(namespace).state())) {
+            Replies.send(reply, registered, toReply);
+        } else {
+            // Build the reply on the executor, so that encoding the node list does not block the registry's writer
+            // thread or the event loop.
+            Replies.send(reply, registered, toReply, listExecutor);
+        }
+    }
+
+    /**
+     * Refuses a repeated registration if the node's session expired, was replaced or was removed while the call was in
+     * progress.
+     */
+    private static RegisterNode.Registration requireLive(RegisterNode.Registration registration, boolean isLeaseValid) {
+        if (!isLeaseValid && !registration.isNew()) {
+            throw Refusal.SESSION_ENDED.because(
+                    "incarnation: this session ended during the call; register with a new incarnation");
+        }
+        return registration;
+    }
+
+    private EncodedReply registrationReply(
+            NamespaceName namespace, RegisterNode.Registration registration, long limit, ReadCost cost) {
+        NamespaceState state = registration.state();
+        int id = registration.node().id().value();
+        NodeQuery.Result others = NodeQuery.liveExcept(id).find(state, 0, limit);
+        cost.chargeNodes(others.examined());
+        RegisterNodeResponse.Builder response = envelope.stamp(RegisterNodeResponse.newBuilder(), state)
+                .setStatus(registration.isNew() ? "registered" : "updated")
+                .setNodeId(id)
+                .setIsBootstrap(registration.isBootstrapNode())
+                .setMessage(registration.isBootstrapNode() ? "bootstrap the cluster" : "join the cluster")
+                .setHeartbeatIntervalMs(settings.get(Setting.HEARTBEAT_INTERVAL).toMillis())
+                .setNodeTimeoutMs(settings.get(Setting.NODE_TIMEOUT).toMillis());
+        messages.leader(namespace, state).ifPresent(response::setLeader);
+        return EncodedReply.of(
+                response.build(), lists.entries(RegisterNodeResponse.NODES_FIELD_NUMBER, namespace, others));
+    }
+
+    public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {
+        Caller caller = CurrentCall.caller();
+        NodeId id = NodeId.of(request.getNodeId());
+        boolean isOperator = caller instanceof Caller.OperatorCaller;
+        RemoveNode command = new RemoveNode(id, request.getIncarnation(), isOperator, clock.instant());
+        Replies.send(
+                reply,
+                registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
+                removal -> removalReply(id, removal));
+    }
+
+    private RemoveNodeResponse removalReply(NodeId id, RemoveNode.Removal removal) {
+        return envelope.stamp(RemoveNodeResponse.newBuilder(), removal.state())
+                .setStatus(removal.found() ? "removed" : "not_found")
+                .setNodeId(id.value())
+                .setMessage(
+                        removal.found()
+                                ? ""
+                                : "node " + id
+                                        + " is not registered, or is registered with a different incarnation than the one in the request")
+                .build();
+    }
+
+    public void getNodes(GetNodesRequest request, StreamObserver<EncodedReply> reply) {
+        Caller caller = CurrentCall.caller();
+        NamespaceName namespace = caller.namespace();
+        NodeQuery query = NodeFields.query(
+                request.getStatusesList(), request.getCapabilitiesList(), request.getRequestingNodeId());
+        int pageSize = NodeFields.pageSize(request.getPageSize());
+        Optional<PageToken> from = request.getPageToken().isEmpty()
+                ? Optional.empty()
+                : Optional.of(PageToken.decode(request.getPageToken()));
+        boolean isSameRegistry = request.getKnownRegistryId().equals(registry.id());
+        long minRevision = Math.max(
+                isSameRegistry ? request.getKnownRevision() : 0,
+                from.map(PageToken::firstRevision).orElse(0L));
+        ReadCost cost = ReadCost.current();
+        CompletableFuture<NamespaceState> stateFuture = registry.of(namespace).stateAtLeast(minRevision);
+        Function<NamespaceState, EncodedReply> toReply = state -> {
+            boolean isInHistory = isSameRegistry
+                    && lostBranches.isInHistory(
+                            namespace, state, request.getKnownBranch(), request.getKnownRevision(), caller);
+            return isInHistory && request.getKnownRevision() == state.revision()
+                    ? unchanged(state)
+                    : page(namespace, query, state, from, pageSize, cost);
+        };
+        boolean canReplyInline = stateFuture.isDone()
+                && (isSmall(stateFuture.join()) || stateFuture.join().revision() == request.getKnownRevision());
+        if (canReplyInline) {
+            Replies.send(reply, toReply.apply(stateFuture.join()));
+        } else {
+            // Build the reply on the executor, so that encoding the node list does not block the registry's writer
+            // thread or the event loop.
+            Replies.send(reply, stateFuture, toReply, listExecutor);
+        }
+    }
+
+    private EncodedReply unchanged(NamespaceState state) {
+        return EncodedReply.of(envelope.stamp(GetNodesResponse.newBuilder(), state)
+                .setUnchanged(true)
+                .build());
+    }
+
+    private static boolean isSmall(NamespaceState state) {
+        return state.nodes().size() <= MAX_INLINE_NODES;
+    }
+
+    private EncodedReply page(
+            NamespaceName namespace,
+            NodeQuery query,
+            NamespaceState state,
+            Optional<PageToken> from,
+            int pageSize,
+            ReadCost cost) {
+        GetNodesResponse.Builder response = envelope.stamp(GetNodesResponse.newBuilder(), state);
+        NodeQuery.Result found = query.find(state, from.map(PageToken::lastId).orElse(0), pageSize);
+        cost.chargeNodes(found.examined());
+        if (found.hasMore()) {
+            long first = from.map(PageToken::firstRevision).orElse(state.revision());
+            response.setNextPageToken(new PageToken(found.lastId(), first).encode());
+        }
+        return EncodedReply.of(response.build(), lists.entries(GetNodesResponse.NODES_FIELD_NUMBER, namespace, found));
+    }
+
+    public void resetBootstrap(ResetBootstrapRequest request, StreamObserver<ResetBootstrapResponse> reply) {
+        Caller caller = CurrentCall.caller();
+        long epoch = NodeFields.atLeast("epoch", request.getEpoch(), 0);
+        String reason = NodeFields.reason(request.getReason());
+        ResetBootstrap command = new ResetBootstrap(request.getForce(), epoch, reason, clock.instant());
+        Replies.send(reply, registry.of(caller.namespace()).submit(CurrentCall.identity(), command), state -> {
+            log.warn(
+                    "{} reset the namespace's bootstrap state, which started epoch {} (reason given: {})",
+                    caller,
+                    state.bootstrap().epoch(),
+                    reason);
+            return envelope.stamp(ResetBootstrapResponse.newBuilder(), state).build();
+        });
+    }
+
+    public void getStats(StreamObserver<GetStatsResponse> reply) {
+        NamespaceState state = registry.of(CurrentCall.caller().namespace()).state();
+        Replies.send(
+                reply,
+                envelope.stamp(GetStatsResponse.newBuilder(), state)
+                        .setTotalNodes(state.nodes().size())
+                        .setActiveNodes(state.liveCount())
+                        .setSuspectedNodes(state.suspected())
+                        .setFailedNodes(state.failed())
+                        .setLeaderId(RegistryMessages.leaderId(state))
+                        .setBootstrapInitiated(state.bootstrap().isInitiated())
+                        .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND)
+                        .build());
+    }
+}

@@ -1,0 +1,93 @@
+package io.rollcall.server.api.registry;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.rollcall.server.registry.NamespaceState;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets the fields that all replies have in common. These fields identify the registry and the version of its state that
+ * the reply describes.
+ *
+ * <pre>
+ *   revision, epoch, registry_id, branch   in every reply and watch message (the branch identifies a line of history)
+ *   registry_version                       in legacy replies: the revision, capped at 2147483647
+ *   term                                   in replies that involve the leader: the current term, or 0 if there is none
+ * </pre>
+ *
+ * The generated protobuf builders have no common interface for these fields, so this class looks the fields up by name
+ * in each message's descriptor. Thread-safe.
+ */
+public final class ReplyEnvelope {
+    private static final Map<Descriptor, Fields> FIELDS = new ConcurrentHashMap<>();
+
+    private final String registryId;
+
+    /** @param registryId the id of the registry that all replies describe */
+    public ReplyEnvelope(String registryId) {
+        this.registryId = registryId;
+    }
+
+    private record Fields(
+            FieldDescriptor revision,
+            FieldDescriptor epoch,
+            FieldDescriptor registryId,
+            FieldDescriptor branch,
+            @Nullable FieldDescriptor registryVersion,
+            @Nullable FieldDescriptor term) {
+
+        static Fields of(Descriptor reply) {
+            return new Fields(
+                    required(reply, "revision"),
+                    required(reply, "epoch"),
+                    required(reply, "registry_id"),
+                    required(reply, "branch"),
+                    reply.findFieldByName("registry_version"),
+                    reply.findFieldByName("term"));
+        }
+
+        private static FieldDescriptor required(Descriptor reply, String name) {
+            FieldDescriptor field = reply.findFieldByName(name);
+            if (field == null) {
+                throw new IllegalStateException(reply.getFullName() + " has no field " + name);
+            }
+            return field;
+        }
+    }
+
+    /**
+     * Sets the common fields of a reply from the given state.
+     *
+     * @throws IllegalStateException if the message type lacks a field that every reply must have
+     */
+    public <B extends Message.Builder> B stamp(B reply, NamespaceState state) {
+        Fields fields = fields(reply);
+        if (fields.registryVersion() != null) {
+            reply.setField(fields.registryVersion(), (int) Math.min(Integer.MAX_VALUE, state.revision()));
+        }
+        if (fields.term() != null) {
+            reply.setField(fields.term(), state.leader().term());
+        }
+        return stampRevision(reply, state.revision(), state.bootstrap().epoch(), state.branch());
+    }
+
+    /**
+     * Sets the registry id, revision, epoch and branch of a message. The revision may be older than the namespace's
+     * current revision.
+     */
+    public <B extends Message.Builder> B stampRevision(B message, long revision, long epoch, long branch) {
+        Fields fields = fields(message);
+        message.setField(fields.revision(), revision)
+                .setField(fields.epoch(), epoch)
+                .setField(fields.registryId(), registryId)
+                .setField(fields.branch(), branch);
+        return message;
+    }
+
+    private static Fields fields(Message.Builder message) {
+        return FIELDS.computeIfAbsent(message.getDescriptorForType(), Fields::of);
+    }
+}

@@ -1,0 +1,74 @@
+package io.rollcall.server.api.watch;
+
+import com.google.protobuf.CodedOutputStream;
+import io.rollcall.server.api.registry.RegistryMessages;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchChanges;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes registry changes as entries of the protobuf message {@link WatchChanges}. Recent encodings are cached, so
+ * that a change is encoded only once, regardless of the number of watchers. The cache holds up to {@value #CACHE_SIZE}
+ * encodings, which expire after {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
+ */
+final class ChangeMessages {
+    private static final int CACHE_SIZE = 1 << 10;
+
+    private final RegistryMessages messages;
+    private final LongSupplier nanos;
+    private final AtomicReferenceArray<@Nullable Encoded> cache = new AtomicReferenceArray<>(CACHE_SIZE);
+
+    /** @param nanos the monotonic clock */
+    ChangeMessages(RegistryMessages messages, LongSupplier nanos) {
+        this.messages = messages;
+        this.nanos = nanos;
+    }
+
+    private static final class Encoded {
+        final LogEntry entry;
+        final long createdAtNanos;
+        final byte[] bytes;
+
+        Encoded(LogEntry entry, long createdAtNanos, byte[] bytes) {
+            this.entry = entry;
+            this.createdAtNanos = createdAtNanos;
+            this.bytes = bytes;
+        }
+    }
+
+    /**
+     * Returns the change encoded as an entry of {@link WatchChanges}, including the protobuf field tag and length
+     * prefix. Callers must not modify the array.
+     */
+    @SuppressWarnings("ReferenceEquality") // cache entries are matched by identity
+    byte[] encoded(NamespaceName namespace, LogEntry entry) {
+        int slot = (namespace.hashCode() + Long.hashCode(entry.revision())) & (CACHE_SIZE - 1);
+        Encoded cached = cache.get(slot);
+        long now = nanos.getAsLong();
+        if (cached == null
+                || cached.entry != entry
+                || now - cached.createdAtNanos >= RegistryMessages.CACHE_TTL_NANOS) {
+            cached = new Encoded(entry, now, encode(messages.change(namespace, entry.change())));
+            cache.set(slot, cached);
+        }
+        return cached.bytes;
+    }
+
+    private static byte[] encode(WatchChange change) {
+        byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchChanges.CHANGES_FIELD_NUMBER, change)];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            out.writeMessage(WatchChanges.CHANGES_FIELD_NUMBER, change);
+            out.checkNoSpaceLeft();
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to encode a change into a byte array", e);
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,134 @@
+package io.rollcall.server.api.watch;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.rollcall.server.api.registry.EncodedEntries;
+import io.rollcall.server.api.registry.EncodedReply;
+import io.rollcall.server.api.registry.NodeLists;
+import io.rollcall.server.api.registry.RegistryMessages;
+import io.rollcall.server.api.registry.ReplyEnvelope;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.watch.WatchSink;
+import io.rollcall.v1.WatchChanges;
+import io.rollcall.v1.WatchNodesResponse;
+import io.rollcall.v1.WatchProgress;
+import io.rollcall.v1.WatchResync;
+import io.rollcall.v1.WatchSnapshot;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * Encodes a watch stream as protobuf messages. A message holds up to {@value #MAX_MESSAGE_BYTES} bytes of nodes or
+ * changes; a larger node or change is sent in a message of its own. The message size limit is well below gRPC's default
+ * of 4 MiB, and minimizes what the gateway must buffer for a stalled watcher. The first message has a lower limit, so
+ * that the gateway buffers even less for a client that never reads.
+ */
+final class WatchMessages implements WatchSink {
+    private static final int MAX_MESSAGE_BYTES = 16 << 10;
+    private static final int MAX_FIRST_MESSAGE_BYTES = 2 << 10;
+
+    private final ServerCallStreamObserver<EncodedReply> stream;
+    private final Shared shared;
+    private final NamespaceName namespace;
+    private boolean isFirst = true;
+
+    WatchMessages(ServerCallStreamObserver<EncodedReply> stream, Shared shared, NamespaceName namespace) {
+        this.stream = stream;
+        this.shared = shared;
+        this.namespace = namespace;
+    }
+
+    /** The dependencies that all watch streams share. */
+    record Shared(
+            Registry registry,
+            RegistryMessages messages,
+            NodeLists lists,
+            ChangeMessages changes,
+            ReplyEnvelope envelope) {}
+
+    @Override
+    public boolean isReady() {
+        return stream.isReady();
+    }
+
+    @Override
+    public void resync(String reason, NamespaceState next) {
+        send(responseAt(next).setResync(WatchResync.newBuilder().setReason(reason)));
+    }
+
+    @Override
+    public OptionalInt snapshot(NamespaceState state, int after) {
+        NodeLists.Part part = shared.lists.part(namespace, state.nodes(), after, maxBytes(), isFirst);
+        WatchSnapshot otherFields = WatchSnapshot.newBuilder()
+                .setLeader(shared.messages.leader(state.leader()))
+                .setBootstrap(shared.messages.bootstrap(state.bootstrap()))
+                .setComplete(part.isComplete())
+                .build();
+        send(EncodedReply.of(
+                responseAt(state).build(), WatchNodesResponse.SNAPSHOT_FIELD_NUMBER, otherFields, part.entries()));
+        return part.isComplete() ? OptionalInt.empty() : OptionalInt.of(part.lastId());
+    }
+
+    @Override
+    public LogEntry changes(List<LogEntry> entries) {
+        EncodedEntries changes = new EncodedEntries();
+        LogEntry last = entries.get(0);
+        for (LogEntry entry : entries) {
+            byte[] change = shared.changes.encoded(namespace, entry);
+            if (changes.size() > 0 && changes.size() + change.length > maxBytes()) {
+                break;
+            }
+            changes.add(change, 0, change.length);
+            last = entry;
+        }
+        WatchNodesResponse otherFields = shared.envelope
+                .stampRevision(
+                        WatchNodesResponse.newBuilder(), last.revision(), last.epoch(), branchOf(last.revision()))
+                .build();
+        send(EncodedReply.of(
+                otherFields, WatchNodesResponse.CHANGES_FIELD_NUMBER, WatchChanges.getDefaultInstance(), changes));
+        return last;
+    }
+
+    @Override
+    public void progress(NamespaceState now) {
+        send(responseAt(now).setProgress(WatchProgress.getDefaultInstance()));
+    }
+
+    @Override
+    public void refuse(RefusedException refusal) {
+        stream.onError(refusal);
+    }
+
+    private int maxBytes() {
+        return isFirst ? MAX_FIRST_MESSAGE_BYTES : MAX_MESSAGE_BYTES;
+    }
+
+    private void send(WatchNodesResponse.Builder message) {
+        send(EncodedReply.of(message.build()));
+    }
+
+    private void send(EncodedReply message) {
+        isFirst = false;
+        stream.onNext(message);
+    }
+
+    private WatchNodesResponse.Builder responseAt(NamespaceState state) {
+        return shared.envelope.stamp(WatchNodesResponse.newBuilder(), state);
+    }
+
+    /**
+     * Returns the id of the branch of the revision history (like a PostgreSQL timeline) to which a revision belongs.
+     * The registry's current state always includes the revision, because a change is applied to the state before it is
+     * sent to watchers.
+     */
+    private long branchOf(long revision) {
+        return shared.registry
+                .find(namespace)
+                .map(it -> it.state().branchOf(revision))
+                .orElse(0L);
+    }
+}

@@ -1,0 +1,125 @@
+package io.rollcall.server.api.watch;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.rollcall.server.api.registry.EncodedReply;
+import io.rollcall.server.api.registry.NodeLists;
+import io.rollcall.server.api.registry.RegistryMessages;
+import io.rollcall.server.api.registry.ReplyEnvelope;
+import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LeaseKeeper;
+import io.rollcall.server.registry.LostBranchDetector;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.watch.Feed;
+import io.rollcall.server.watch.ResumePoint;
+import io.rollcall.server.watch.Subscription;
+import io.rollcall.v1.WatchNodesRequest;
+import java.time.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/** Implements the WatchNodes RPC. Thread-safe. The caller's identity is read from the current gRPC context. */
+public final class WatchService {
+    private final Registry registry;
+    private final Feed feed;
+    private final LostBranchDetector lostBranches;
+    private final WatchMessages.Shared shared;
+
+    /** @param nanos the monotonic clock */
+    public WatchService(
+            Registry registry,
+            Feed feed,
+            LostBranchDetector lostBranches,
+            LeaseKeeper leases,
+            Clock clock,
+            LongSupplier nanos) {
+        this.registry = registry;
+        this.feed = feed;
+        this.lostBranches = lostBranches;
+        RegistryMessages messages = new RegistryMessages(leases, clock);
+        this.shared = new WatchMessages.Shared(
+                registry,
+                messages,
+                new NodeLists(messages, nanos),
+                new ChangeMessages(messages, nanos),
+                new ReplyEnvelope(registry.id()));
+    }
+
+    /**
+     * Starts a watch and returns immediately. The stream stays open until the client cancels it or the gateway closes
+     * it.
+     */
+    public void watchNodes(WatchNodesRequest request, StreamObserver<EncodedReply> reply) {
+        Caller caller = CurrentCall.caller();
+        NamespaceName namespace = caller.namespace();
+        ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
+        CompletableFuture<Subscription> subscribed =
+                subscribe(request, registry.of(namespace).stateAtLeast(lastSeenRevision(request)), caller, stream);
+        DeferredSubscription subscription = new DeferredSubscription();
+        stream.setOnCancelHandler(subscription::cancel);
+        // The gateway may close the call itself, for example when the caller's credentials expire.
+        stream.setOnCloseHandler(subscription::cancel);
+        stream.setOnReadyHandler(subscription::onReady);
+        var unused = subscribed.thenAccept(subscription::attach).exceptionally(failure -> {
+            reply.onError(failure.getCause() == null ? failure : failure.getCause());
+            return null;
+        });
+    }
+
+    /**
+     * Creates the subscription once the namespace state is available.
+     *
+     * @throws RefusedException if the state is already available and the namespace has reached its limit of watchers.
+     *     If the state becomes available later, the same exception is reported through the returned future.
+     */
+    private CompletableFuture<Subscription> subscribe(
+            WatchNodesRequest request,
+            CompletableFuture<NamespaceState> state,
+            Caller caller,
+            ServerCallStreamObserver<EncodedReply> stream) {
+        return state.isDone()
+                ? CompletableFuture.completedFuture(subscribe(request, state.join(), caller, stream))
+                : state.thenApplyAsync(reached -> subscribe(request, reached, caller, stream), feed.pool());
+    }
+
+    /**
+     * Returns the last revision that the watcher has seen. Returns 0 if the watcher has seen no revision, or if the
+     * registry id in the request differs from this registry's id.
+     */
+    private long lastSeenRevision(WatchNodesRequest request) {
+        if (request.getAfterRevision() < 0) {
+            throw Refusal.BAD_FIELD.because("after_revision: " + request.getAfterRevision() + " (expected: 0 or more)");
+        }
+        return request.getRegistryId().equals(registry.id()) ? request.getAfterRevision() : 0;
+    }
+
+    private Subscription subscribe(
+            WatchNodesRequest request,
+            NamespaceState state,
+            Caller caller,
+            ServerCallStreamObserver<EncodedReply> stream) {
+        NamespaceName namespace = caller.namespace();
+        ResumePoint from = resumePoint(request, namespace, state, caller);
+        return feed.subscribe(namespace, from, new WatchMessages(stream, shared, namespace));
+    }
+
+    private ResumePoint resumePoint(
+            WatchNodesRequest request, NamespaceName namespace, NamespaceState state, Caller caller) {
+        if (!request.hasAfterRevision()) {
+            return ResumePoint.snapshot();
+        }
+        boolean isThisRegistry = request.getRegistryId().equals(registry.id());
+        if (isThisRegistry
+                && !lostBranches.isInHistory(
+                        namespace, state, request.getBranch(), request.getAfterRevision(), caller)) {
+            return ResumePoint.resync("revision " + request.getAfterRevision()
+                    + " is not in this registry's history; the store may have been restored to an earlier state");
+        }
+        return ResumePoint.resume(request.getAfterRevision(), request.getRegistryId(), state.revision(), registry.id());
+    }
+}

@@ -1,0 +1,26 @@
+package io.rollcall.server.api.xds;
+
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.watch.Feed;
+import java.time.Clock;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * The gateway components that an {@link XdsApi} depends on.
+ *
+ * @param feed notifies the xDS streams of changes to each namespace's nodes and leader
+ * @param nacks the listener for responses that clients reject
+ * @param maxBufferedBytes returns the maximum number of response bytes that may be buffered for a namespace
+ * @param timers a scheduler whose tasks must not block
+ * @param clock the wall clock, used for displayed timestamps
+ * @param nanos the monotonic clock in nanoseconds
+ */
+public record XdsContext(
+        Feed feed,
+        NackListener nacks,
+        ToLongFunction<NamespaceName> maxBufferedBytes,
+        ScheduledExecutorService timers,
+        Clock clock,
+        LongSupplier nanos) {}

@@ -1,0 +1,32 @@
+package io.rollcall.server.auth.access;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.rollcall.server.auth.grpc.CurrentCall;
+
+/**
+ * Refuses a call if this kind of caller (node or operator) may not call the method. This check happens before the
+ * request is read. {@link SubjectInterceptor} later checks that the caller may act on the node that each request names.
+ *
+ * <p>This interceptor must run after the {@link io.rollcall.server.auth.grpc.IdentityInterceptor}, which identifies
+ * the caller.
+ */
+public final class AccessInterceptor implements ServerInterceptor {
+    private final MethodPermissions permissions;
+
+    public AccessInterceptor(MethodPermissions permissions) {
+        this.permissions = permissions;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Access.requireMayCall(
+                permissions.of(call.getMethodDescriptor()),
+                CurrentCall.caller(),
+                call.getMethodDescriptor().getBareMethodName());
+        return next.startCall(call, headers);
+    }
+}

@@ -1,0 +1,30 @@
+package io.rollcall.server.auth.identity;
+
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+
+/** An authenticated node or operator of one namespace. Immutable. */
+public sealed interface Caller {
+
+    /**
+     * Returns the caller's namespace. Requests cannot name a namespace, so this value determines which tenant's data a
+     * call can access.
+     */
+    NamespaceName namespace();
+
+    /** A node. Its string form is {@code alpha/node/3}. */
+    record NodeCaller(NamespaceName namespace, NodeId node) implements Caller {
+        @Override
+        public String toString() {
+            return namespace + "/node/" + node;
+        }
+    }
+
+    /** An operator of a namespace. Its string form is {@code alpha/operator/admin}. */
+    record OperatorCaller(NamespaceName namespace, String name) implements Caller {
+        @Override
+        public String toString() {
+            return namespace + "/operator/" + name;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.rollcall.server.auth.token;
+
+import com.nimbusds.jose.Payload;
+import io.rollcall.server.error.RefusedException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides typed access to the claims of a token (RFC 7519 §4). This class replaces the claims parser of the Nimbus JWT
+ * library, which truncates fractional seconds and turns a very large {@code exp} into a date in the past through
+ * overflow.
+ *
+ * <p>Every accessor throws a {@link RefusedException} with reason TOKEN_MALFORMED if the claim has the wrong type.
+ */
+final class TokenClaims {
+    /** The end of the year 9999, the latest time that RFC 3339 can represent. */
+    private static final double MAX_EPOCH_SECONDS = 253_402_300_799d;
+
+    private static final int MILLIS_PER_SECOND = 1000;
+
+    private final Map<String, Object> claims;
+
+    private TokenClaims(Map<String, Object> claims) {
+        this.claims = claims;
+    }
+
+    static TokenClaims of(Payload payload) {
+        Map<String, Object> claims = payload.toJSONObject();
+        if (claims == null) {
+            throw TokenVerifier.malformed("invalid claims (expected: a JSON object without duplicate claims)");
+        }
+        return new TokenClaims(claims);
+    }
+
+    /** Returns a string claim, or null if it is absent. */
+    @Nullable
+    String string(String name) {
+        Object value = claims.get(name);
+        if (value != null && !(value instanceof String)) {
+            throw wrongType(name, value, "a string");
+        }
+        return (String) value;
+    }
+
+    String requiredString(String name) {
+        return require(string(name), name);
+    }
+
+    /** Returns a required claim that is either a string or an array of strings (RFC 7519 §4.1.3). */
+    List<String> requiredStrings(String name) {
+        Object value = require(claims.get(name), name);
+        if (value instanceof String single) {
+            return List.of(single);
+        }
+        if (!(value instanceof List<?> list) || !list.stream().allMatch(String.class::isInstance)) {
+            throw wrongType(name, value, "a string or an array of strings");
+        }
+        if (list.isEmpty()) {
+            throw TokenVerifier.malformed("claim " + name + " is missing");
+        }
+        return list.stream().map(String.class::cast).toList();
+    }
+
+    /**
+     * Returns a NumericDate (RFC 7519 §2), including fractions of a second.
+     *
+     * @return the time with millisecond precision, or null if the claim is absent
+     */
+    @Nullable
+    Instant time(String name) {
+        Object value = claims.get(name);
+        if (value == null) {
+            return null;
+        }
+        if (!(value instanceof Number number)) {
+            throw wrongType(name, value, "a number of seconds since 1970");
+        }
+        double seconds = number.doubleValue();
+        if (!(Math.abs(seconds) <= MAX_EPOCH_SECONDS)) {
+            throw TokenVerifier.malformed("claim " + name + " is out of range: " + Quoted.of(number.toString())
+                    + " (expected: seconds since 1970, up to the year 9999)");
+        }
+        return Instant.ofEpochMilli(Math.round(seconds * MILLIS_PER_SECOND));
+    }
+
+    Instant requiredTime(String name) {
+        return require(time(name), name);
+    }
+
+    /** Returns a JSON object claim, or null if it is absent. */
+    @Nullable
+    Map<?, ?> object(String name) {
+        Object value = claims.get(name);
+        if (value != null && !(value instanceof Map)) {
+            throw wrongType(name, value, "an object");
+        }
+        return (Map<?, ?>) value;
+    }
+
+    private static <T> T require(@Nullable T claim, String name) {
+        if (claim == null) {
+            throw TokenVerifier.malformed("claim " + name + " is missing");
+        }
+        return claim;
+    }
+
+    private static RefusedException wrongType(String name, Object value, String expected) {
+        return TokenVerifier.malformed("claim " + name + " is " + type(value) + " (expected: " + expected + ")");
+    }
+
+    private static String type(Object value) {
+        if (value instanceof String) {
+            return "a string";
+        }
+        if (value instanceof Number) {
+            return "a number";
+        }
+        if (value instanceof List) {
+            return "an array";
+        }
+        return value instanceof Map ? "an object" : "a boolean";
+    }
+}

@@ -1,0 +1,202 @@
+package io.rollcall.server.auth.token;
+
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jwt.SignedJWT;
+import io.rollcall.server.auth.Connection;
+import io.rollcall.server.config.NamespaceConfig;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies tokens for one namespace (RFC 7519 §4.1, RFC 8725 §3). A token must be signed with one of the namespace's
+ * keys and must not have expired. The token's subject must be the client certificate's SPIFFE ID, and the token's
+ * audience must include this gateway. By default, the token must also be bound to the client certificate (RFC 8705
+ * §3.1). A namespace can make this binding optional in order to accept plain SPIFFE JWT-SVIDs. The required JWT claims
+ * and headers differ between the two modes:
+ *
+ * <pre>
+ *                          if binding is required   if binding is optional
+ *   claims sub, aud, exp   required                 required
+ *   claim iss              required                 required if an issuer is configured
+ *   claims iat, jti, cnf   required                 checked if present
+ *   header kid             required                 required if there are too many keys to try them all
+ * </pre>
+ *
+ * Error messages are returned to the caller that sent the token, and state the actual and the expected value. A message
+ * never contains the whole token. Values that are quoted from the token are truncated and sanitized.
+ */
+public final class TokenVerifier {
+    public static final Duration MAX_SKEW = Duration.ofSeconds(30);
+    private static final int DIGEST_BYTES = 16;
+
+    private final Optional<String> issuer;
+    private final String audience;
+    private final Duration maxLifetime;
+    private final boolean requireBinding;
+    private final KeySource keys;
+    private final SignatureVerifier signatures;
+    private final SignatureBudget budget = new SignatureBudget();
+
+    public TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
+        this.issuer = namespace.issuer();
+        this.audience = audience;
+        this.maxLifetime = maxLifetime;
+        this.requireBinding = namespace.requireTokenBinding();
+        this.keys = keys;
+        this.signatures = new SignatureVerifier(requireBinding, keys::onUnknownKey);
+    }
+
+    /** Returns the source of the signing keys. */
+    public KeySource keys() {
+        return keys;
+    }
+
+    /**
+     * The result of a successful verification.
+     *
+     * @param id the token's {@code jti} claim, or {@code sha256:} followed by a hash of the token if it has no such
+     *     claim
+     * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
+     *     is earlier, in milliseconds since the epoch
+     */
+    public record Result(String id, TokenKey signer, long validUntilMillis) {}
+
+    /**
+     * @param knownSigner the key that an earlier verification found to have signed this same token, or null. While that
+     *     key remains in the key set, the signature is not verified again.
+     * @throws RefusedException if the token is invalid, the signing keys are unavailable, or the {@link
+     *     SignatureBudget} is exhausted
+     */
+    public Result verify(String jwt, Connection connection, @Nullable TokenKey knownSigner, Instant now) {
+        SignedJWT token = parse(jwt);
+        signatures.checkHeader(token.getHeader());
+        KeySource.Keys current = keys.keys();
+        TokenKey signer = knownSigner;
+        if (signer == null || !current.keys().withKid(signer.kid()).contains(signer)) {
+            signer = signatures.check(token, current.keys(), () -> budget.charge(connection, now.toEpochMilli()));
+        }
+        TokenClaims claims = TokenClaims.of(token.getPayload());
+        checkIssuerSubjectAndAudience(claims, connection);
+        checkBinding(claims.object("cnf"), connection);
+        String id = id(claims, jwt);
+        long validForMillis = Math.min(
+                current.validForMillis(),
+                Duration.between(now, checkTimes(claims, now)).toMillis());
+        return new Result(id, signer, now.toEpochMilli() + validForMillis);
+    }
+
+    private static SignedJWT parse(String jwt) {
+        try {
+            return SignedJWT.parse(jwt);
+        } catch (ParseException | IllegalArgumentException e) {
+            throw malformed("not a signed JWT");
+        }
+    }
+
+    private void checkBinding(@Nullable Map<?, ?> confirmation, Connection connection) {
+        if (confirmation == null) {
+            if (requireBinding) {
+                throw Refusal.TOKEN_UNBOUND.because(
+                        "token: not bound to a client certificate, because claim cnf.x5t#S256 is missing (RFC 8705)");
+            }
+            return;
+        }
+        byte[] expected = connection.thumbprint().getBytes(StandardCharsets.US_ASCII);
+        Object actual = confirmation.get("x5t#S256");
+        if (!(actual instanceof String thumbprint)
+                || !MessageDigest.isEqual(expected, thumbprint.getBytes(StandardCharsets.UTF_8))) {
+            throw Refusal.TOKEN_UNBOUND.because("token: cnf.x5t#S256 "
+                    + (actual instanceof String text ? Quoted.of(text) : "(missing or not a string)")
+                    + " does not match this connection's certificate (expected: " + connection.thumbprint() + ")");
+        }
+    }
+
+    private void checkIssuerSubjectAndAudience(TokenClaims claims, Connection connection) {
+        if (issuer.isPresent()) {
+            requireEqual("iss", claims.requiredString("iss"), issuer.get());
+        }
+        requireEqual("sub", claims.requiredString("sub"), connection.spiffeId());
+        List<String> audiences = claims.requiredStrings("aud");
+        if (!audiences.contains(audience)) {
+            String first = Quoted.of(audiences.get(0));
+            throw Refusal.TOKEN_INVALID.because("token: claim aud is " + first
+                    + (audiences.size() > 1 ? " and " + (audiences.size() - 1) + " more" : "") + " (expected: "
+                    + audience + ")");
+        }
+    }
+
+    private static void requireEqual(String name, String actual, String expected) {
+        if (!actual.equals(expected)) {
+            throw Refusal.TOKEN_INVALID.because(
+                    "token: claim " + name + " is " + Quoted.of(actual) + " (expected: " + expected + ")");
+        }
+    }
+
+    /**
+     * Returns the token id for the audit log, which is the {@code jti} claim. If the token has no such claim, returns a
+     * hash that identifies the token without revealing its contents.
+     */
+    private String id(TokenClaims claims, String jwt) {
+        String id = requireBinding ? claims.requiredString("jti") : claims.string("jti");
+        if (id != null && id.isEmpty()) {
+            throw malformed("claim jti is empty");
+        }
+        return id == null ? "sha256:" + digest(jwt) : id;
+    }
+
+    private static String digest(String jwt) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(jwt.getBytes(StandardCharsets.UTF_8));
+            return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+    }
+
+    private Instant checkTimes(TokenClaims claims, Instant now) {
+        Instant expiry = claims.requiredTime("exp");
+        Instant issued = requireBinding ? claims.requiredTime("iat") : claims.time("iat");
+        Instant latest = now.plus(MAX_SKEW);
+        refuseFuture("iat", issued, latest);
+        refuseFuture("nbf", claims.time("nbf"), latest);
+        // If the token has no iat claim, compute its lifetime from the latest acceptable issue time, which is now plus
+        // the maximum clock skew.
+        Duration lifetime = Duration.between(issued == null ? latest : issued, expiry);
+        if (issued != null && lifetime.isNegative()) {
+            throw malformed("claim exp (" + expiry + ") is before claim iat (" + issued + ")");
+        }
+        if (lifetime.compareTo(maxLifetime) > 0) {
+            throw malformed("lifetime is too long: " + lifetime.toSeconds() + "s "
+                    + (issued == null ? "remaining" : "from iat to exp") + " (expected: at most "
+                    + maxLifetime.toSeconds() + "s)");
+        }
+        Instant validUntil = expiry.plus(MAX_SKEW);
+        if (!now.isBefore(validUntil)) {
+            throw Refusal.TOKEN_EXPIRED.because(
+                    "token: expired at " + expiry + " (current time: " + now + "); get a new token");
+        }
+        return validUntil;
+    }
+
+    private static void refuseFuture(String name, @Nullable Instant time, Instant latest) {
+        if (time != null && time.isAfter(latest)) {
+            throw malformed(name + " " + time + " is in the future (expected: no later than " + latest
+                    + "); check the issuer's clock");
+        }
+    }
+
+    public static RefusedException malformed(String problem) {
+        return Refusal.TOKEN_MALFORMED.because("token: " + problem);
+    }
+}

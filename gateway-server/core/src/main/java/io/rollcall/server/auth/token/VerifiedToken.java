@@ -1,0 +1,17 @@
+package io.rollcall.server.auth.token;
+
+/**
+ * A token that has been verified for a specific client certificate, together with the {@code authorization} header that
+ * carried it.
+ *
+ * @param id the token's {@code jti} claim, or a hash of the token if it has no such claim
+ * @param signer the key that signed the token
+ * @param generation the generation (version number) of the trust policy under which the token was verified
+ * @param validUntilMillis {@code exp} plus the allowed clock skew, or the expiry of the cached keys if that is earlier,
+ *     in milliseconds since the epoch
+ */
+public record VerifiedToken(String header, String id, TokenKey signer, long generation, long validUntilMillis) {
+    public boolean isValidFor(String header, long generation, long nowMillis) {
+        return nowMillis < validUntilMillis && this.generation == generation && this.header.equals(header);
+    }
+}

@@ -1,0 +1,235 @@
+package io.rollcall.server.auth.trust;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.server.auth.cert.CertificateRefusedException;
+import io.rollcall.server.auth.cert.ChainValidator;
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
+import io.rollcall.server.auth.cert.LeafValidator;
+import io.rollcall.server.auth.cert.PresentedCertificate;
+import io.rollcall.server.auth.cert.ValidPath;
+import io.rollcall.server.auth.identity.SpiffeId;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Arrays;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Validates the client certificates of nodes and operators during the TLS handshake.
+ *
+ * <ol>
+ *   <li>Read the SPIFFE ID from the leaf certificate, such as {@code spiffe://example.org/ns/alpha/node/3}.
+ *   <li>Look up the trust bundle (the CAs) of the namespace in that ID, here {@code alpha}.
+ *   <li>Validate the certification path from the leaf to a CA in that bundle.
+ *   <li>Check for revocation, using the namespace's CRLs and the administrators' certificate blocklist.
+ * </ol>
+ *
+ * The certification path is validated against that one bundle only. One tenant's CA can therefore never issue a valid
+ * certificate for another tenant. This class is thread-safe. It runs on the event loop, performs no I/O, and takes
+ * about 0.1 ms per new connection.
+ */
+public final class ClientTrustManager extends X509ExtendedTrustManager {
+    private static final Logger log = LoggerFactory.getLogger(ClientTrustManager.class);
+    private static final int CACHE_SIZE = 10_000;
+    private final TrustPolicies policies;
+    private final Clock clock;
+    /**
+     * Successful validation results, keyed by the hash of the chain. Each chain is checked during the handshake and
+     * again when its connection is registered; the cache avoids validating the path twice.
+     */
+    private final Cache<ByteBuffer, Validation> cache = Caffeine.newBuilder()
+            .maximumSize(CACHE_SIZE)
+            .executor(Runnable::run)
+            .build();
+
+    /** @param clock the clock against which validity periods are checked */
+    public ClientTrustManager(TrustPolicies policies, Clock clock) {
+        this.policies = policies;
+        this.clock = clock;
+    }
+
+    /**
+     * The result of validating a certificate.
+     *
+     * @param generation the generation (version number) of the trust policy that the certificate was validated against
+     */
+    public record Validation(SpiffeId id, long generation, ValidPath path) {
+        boolean isCurrent(long currentGeneration, long nowMillis) {
+            return generation == currentGeneration && nowMillis <= path.validUntilMillis();
+        }
+    }
+
+    /**
+     * Validates a client's certificate chain against the active trust policy. Results are cached.
+     *
+     * @param chain the leaf, followed by the other certificates in any order
+     * @throws CertificateRefusedException if the chain does not identify a valid node or operator
+     */
+    public Validation validate(X509Certificate[] chain) throws CertificateRefusedException {
+        return validate(chain, null);
+    }
+
+    /**
+     * Like {@link #validate(X509Certificate[])}, but verifies no signature if {@code previous} is still a valid path.
+     *
+     * @param previous the result of an earlier validation of the same chain, or null if there is none
+     */
+    public Validation validate(X509Certificate[] chain, @Nullable ValidPath previous)
+            throws CertificateRefusedException {
+        if (chain.length == 0) {
+            throw new CertificateRefusedException(Reason.CERTIFICATE_MISSING, "the client presented no certificate");
+        }
+        try {
+            return validateChain(chain, previous);
+        } catch (CertificateRefusedException e) {
+            throw e.withCertificate(describe(chain[0]));
+        } catch (CertificateException | RuntimeException e) {
+            // The TLS layer does not parse certificates, so a malformed certificate is not detected until this point.
+            log.debug("Cannot parse a client certificate", e);
+            throw new CertificateRefusedException(
+                    Reason.CERTIFICATE_UNREADABLE,
+                    "the certificate cannot be parsed: " + e.getClass().getSimpleName(),
+                    e);
+        }
+    }
+
+    private Validation validateChain(X509Certificate[] chain, @Nullable ValidPath previous)
+            throws CertificateException {
+        ChainValidator.requireLength(chain);
+        requireLeafFirst(chain);
+        SpiffeId id = LeafValidator.identify(chain[0]);
+        TrustPolicy policy = policies.find(id.caller().namespace());
+        if (policy == null || !policy.trustDomain().equals(id.trustDomain())) {
+            throw new CertificateRefusedException(
+                    Reason.NAMESPACE_UNKNOWN, "the certificate names an unknown trust domain or namespace");
+        }
+        Instant now = clock.instant();
+        ByteBuffer chainHash = hash(chain);
+        Validation cached = cache.getIfPresent(chainHash);
+        if (cached != null && cached.isCurrent(policy.generation(), now.toEpochMilli())) {
+            return cached;
+        }
+        ValidPath path = previous != null && previous.isStillValid(policy.material(), chain, now)
+                ? previous
+                : policy.material().validate(chain, now);
+        Validation validation = new Validation(id.withNamespace(policy.namespace()), policy.generation(), path);
+        // Check the blocklist after path validation, so that a client cannot use forged certificates to find out which
+        // serial numbers are blocked.
+        if (policies.isBlocked(validation.id().caller(), chain[0])) {
+            throw new CertificateRefusedException(
+                    Reason.CERTIFICATE_BLOCKED,
+                    "the certificate was blocked by an administrator; see the console's security page for the reason");
+        }
+        cache.put(chainHash, validation);
+        return validation;
+    }
+
+    /**
+     * Checks that the leaf comes first. The other certificates may be in any order (RFC 8446 §4.4.2).
+     */
+    private static void requireLeafFirst(X509Certificate[] chain) throws CertificateRefusedException {
+        if (chain[0].getBasicConstraints() >= 0
+                && Arrays.stream(chain).anyMatch(certificate -> certificate.getBasicConstraints() < 0)) {
+            throw new CertificateRefusedException(
+                    Reason.CERTIFICATE_ORDER,
+                    "the chain starts with a CA certificate; send the client certificate first");
+        }
+    }
+
+    private static ByteBuffer hash(X509Certificate[] chain) throws CertificateException {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (X509Certificate certificate : chain) {
+                digest.update(certificate.getEncoded());
+            }
+            return ByteBuffer.wrap(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+    }
+
+    private PresentedCertificate describe(X509Certificate leaf) {
+        SpiffeId claimed = claimedId(leaf);
+        return PresentedCertificate.of(
+                leaf,
+                claimed,
+                claimed != null && policies.serves(claimed.caller().namespace()));
+    }
+
+    private static @Nullable SpiffeId claimedId(X509Certificate leaf) {
+        try {
+            return LeafValidator.identify(leaf);
+        } catch (CertificateRefusedException e) {
+            return null; // The certificate is being refused anyway, so this parsing error does not need to be reported.
+        }
+    }
+
+    private void check(X509Certificate[] chain) throws CertificateRefusedException {
+        var unused = validate(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        try {
+            check(chain);
+        } catch (RuntimeException | Error e) {
+            // Exit the process if the heap is exhausted. If the error were only rethrown, the TLS layer would swallow
+            // it and fail only this handshake.
+            var unused = OutOfMemory.exitOrRefuse(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        check(chain);
+    }
+
+    /**
+     * Returns an empty array. The TLS layer copies the accepted issuers once at setup and sends their names to every
+     * client. Listing the CAs here would therefore reveal every tenant's CAs to anyone who connects.
+     */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        throw clientsOnly();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        throw clientsOnly();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        throw clientsOnly();
+    }
+
+    private static CertificateException clientsOnly() {
+        return new CertificateException("this trust manager validates only client certificates");
+    }
+}

@@ -1,0 +1,54 @@
+package io.rollcall.server.auth.trust;
+
+import io.rollcall.server.auth.cert.TrustMaterial;
+import io.rollcall.server.auth.identity.RequiredCredentials;
+import io.rollcall.server.auth.token.KeySource;
+import io.rollcall.server.auth.token.TokenVerifier;
+import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.config.NamespaceConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.namespace.NamespaceName;
+
+/**
+ * The rules for authenticating the callers of one namespace: its trust anchors, CRLs and token verifier. The policy is
+ * immutable, so readers never see a partial update.
+ *
+ * @param allowsDiscoveryWithoutToken whether xDS and http_sd accept a client certificate without a token
+ * @param generation a version number that changes whenever any part of the policy changes, including signing keys
+ *     fetched over HTTPS
+ */
+public record TrustPolicy(
+        NamespaceName namespace,
+        String trustDomain,
+        TrustMaterial material,
+        TokenVerifier tokens,
+        boolean allowsDiscoveryWithoutToken,
+        long generation) {
+
+    /** Builds a policy without activating it. */
+    static TrustPolicy of(IdentityConfig config, NamespaceConfig namespace, TrustMaterial material, KeySource keys) {
+        TokenVerifier tokens = new TokenVerifier(
+                namespace, config.get(Setting.AUDIENCE), config.get(Setting.MAX_TOKEN_LIFETIME), keys);
+        return new TrustPolicy(
+                namespace.name(),
+                config.get(Setting.TRUST_DOMAIN),
+                material,
+                tokens,
+                namespace.allowsCertificateOnlyDiscovery(),
+                0);
+    }
+
+    public TrustPolicy withGeneration(long generation) {
+        return new TrustPolicy(namespace, trustDomain, material, tokens, allowsDiscoveryWithoutToken, generation);
+    }
+
+    /**
+     * Returns whether a call in this namespace must present a token.
+     *
+     * @param required the credentials that the called method requires
+     */
+    public boolean needsToken(RequiredCredentials required) {
+        return required == RequiredCredentials.CERTIFICATE_AND_TOKEN
+                || (required == RequiredCredentials.DISCOVERY && !allowsDiscoveryWithoutToken);
+    }
+}

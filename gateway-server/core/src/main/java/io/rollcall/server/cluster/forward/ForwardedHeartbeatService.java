@@ -1,0 +1,177 @@
+package io.rollcall.server.cluster.forward;
+
+import io.grpc.stub.StreamObserver;
+import io.rollcall.peer.BrokenStream;
+import io.rollcall.peer.ForwardedHeartbeat;
+import io.rollcall.peer.HeartbeatAgesReply;
+import io.rollcall.peer.HeartbeatAgesRequest;
+import io.rollcall.peer.HeartbeatBatch;
+import io.rollcall.peer.HeartbeatOutcome;
+import io.rollcall.peer.HeartbeatOutcome.Outcome;
+import io.rollcall.peer.HeartbeatOutcomes;
+import io.rollcall.peer.NamespaceHeartbeatAges;
+import io.rollcall.peer.PeerServiceGrpc.PeerServiceImplBase;
+import io.rollcall.server.error.Replies;
+import io.rollcall.server.liveness.Lease;
+import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.NamespaceLeases;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives batches of heartbeats that other gateways forward to this gateway, and renews the leases in the namespaces
+ * that this gateway owns. Each batch is answered immediately with the outcomes that are already known. If a lease's
+ * expiry is being committed, the outcome of its heartbeat is sent later in a separate message. Thread-safe.
+ */
+public final class ForwardedHeartbeatService extends PeerServiceImplBase {
+    private static final Logger log = LoggerFactory.getLogger(ForwardedHeartbeatService.class);
+
+    /**
+     * The maximum number of unresponsive nodes per namespace to report to peer gateways. The report gives the time
+     * since each node's last heartbeat. Peers only display these times, so an incomplete report is acceptable.
+     */
+    private static final int MAX_REPORTED_NODES = 1_000;
+
+    private final Registry registry;
+    private final Leases leases;
+    private final Duration healthyHeartbeatAge;
+    private final Executor workers;
+
+    /**
+     * @param healthyHeartbeatAge the longest time since the last heartbeat for which a node counts as healthy; only
+     *     nodes that exceed this limit are reported to peer gateways
+     * @param workers the executor that scans all leases to build that report, which can take several milliseconds
+     */
+    public ForwardedHeartbeatService(Registry registry, Leases leases, Duration healthyHeartbeatAge, Executor workers) {
+        this.registry = registry;
+        this.leases = leases;
+        this.healthyHeartbeatAge = healthyHeartbeatAge;
+        this.workers = workers;
+    }
+
+    @Override
+    public StreamObserver<HeartbeatBatch> heartbeats(StreamObserver<HeartbeatOutcomes> reply) {
+        return new BatchObserver(reply);
+    }
+
+    /**
+     * Handles the stream of heartbeat batches from one peer gateway. gRPC runs the stream's callbacks one at a time,
+     * but heartbeat outcomes that become known later are sent from other threads.
+     */
+    private final class BatchObserver implements StreamObserver<HeartbeatBatch> {
+        private final StreamObserver<HeartbeatOutcomes> reply;
+        private boolean isClosed; // this object's monitor guards this field and all writes to the stream
+
+        BatchObserver(StreamObserver<HeartbeatOutcomes> reply) {
+            this.reply = reply;
+        }
+
+        @Override
+        public void onNext(HeartbeatBatch batch) {
+            HeartbeatOutcomes.Builder known = HeartbeatOutcomes.newBuilder();
+            for (ForwardedHeartbeat heartbeat : batch.getHeartbeatsList()) {
+                CompletableFuture<HeartbeatOutcome> outcome = renew(heartbeat);
+                if (outcome.isDone()) {
+                    known.addOutcomes(outcome.join());
+                } else {
+                    var unused = outcome.thenAccept(late -> send(
+                            HeartbeatOutcomes.newBuilder().addOutcomes(late).build()));
+                }
+            }
+            batch.getBrokenStreamsList().forEach(this::recordBrokenStream);
+            send(known.build());
+        }
+
+        private synchronized void send(HeartbeatOutcomes outcomes) {
+            if (!isClosed) {
+                reply.onNext(outcomes);
+            }
+        }
+
+        private void recordBrokenStream(BrokenStream stream) {
+            NamespaceLeases namespaceLeases = leases.find(new NamespaceName(stream.getNamespace()));
+            Lease lease = namespaceLeases == null
+                    ? null
+                    : namespaceLeases.find(NodeId.of(stream.getNodeId()), stream.getIncarnation());
+            if (lease != null) {
+                lease.recordBrokenStream(stream.getReceivedAt(), leases.now());
+            }
+        }
+
+        @Override
+        public synchronized void onCompleted() {
+            isClosed = true;
+            reply.onCompleted();
+        }
+
+        /**
+         * Called when the peer gateway disconnects. The nodes that sent heartbeats through that peer are not marked as
+         * suspected, because those nodes can switch to another gateway.
+         */
+        @Override
+        public synchronized void onError(Throwable cause) {
+            isClosed = true;
+            log.debug("a peer gateway's stream of forwarded heartbeats was closed", cause);
+        }
+    }
+
+    @Override
+    public void heartbeatAges(HeartbeatAgesRequest request, StreamObserver<HeartbeatAgesReply> reply) {
+        Replies.send(reply, CompletableFuture.supplyAsync(this::heartbeatAges, workers), ages -> ages);
+    }
+
+    private HeartbeatAgesReply heartbeatAges() {
+        HeartbeatAgesReply.Builder all = HeartbeatAgesReply.newBuilder();
+        for (NamespaceRegistry namespace : registry.all()) {
+            if (leases.find(namespace.name()) != null) {
+                all.addNamespaces(heartbeatAges(namespace.name()));
+            }
+        }
+        return all.build();
+    }
+
+    private NamespaceHeartbeatAges heartbeatAges(NamespaceName namespace) {
+        NamespaceHeartbeatAges.Builder ages =
+                NamespaceHeartbeatAges.newBuilder().setNamespace(namespace.value());
+        long now = leases.now();
+        for (Lease lease : leases.all(namespace)) {
+            long age = lease.heartbeatAge(now);
+            if (!lease.hasEnded()
+                    && age > healthyHeartbeatAge.toNanos()
+                    && ages.getNodeIdsCount() < MAX_REPORTED_NODES) {
+                ages.addNodeIds(lease.session().node().value())
+                        .addSeconds((int) Duration.ofNanos(age).toSeconds());
+            }
+        }
+        return ages.build();
+    }
+
+    private CompletableFuture<HeartbeatOutcome> renew(ForwardedHeartbeat heartbeat) {
+        NamespaceName namespace = new NamespaceName(heartbeat.getNamespace());
+        HeartbeatOutcome.Builder outcome = HeartbeatOutcome.newBuilder().setNumber(heartbeat.getNumber());
+        NamespaceLeases namespaceLeases = leases.find(namespace);
+        if (namespaceLeases == null) {
+            return CompletableFuture.completedFuture(outcome.build());
+        }
+        long now = leases.now();
+        Lease lease = namespaceLeases.find(NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation());
+        return namespaceLeases
+                .renewAsync(lease, now)
+                .thenApply(renewed -> outcome.setOutcome(renewed ? Outcome.OUTCOME_ACCEPTED : Outcome.OUTCOME_NOT_FOUND)
+                        .setReceivedAt(now)
+                        .setRevision(registry.find(namespace)
+                                .map(NamespaceRegistry::state)
+                                .map(state -> state.revision())
+                                .orElse(0L))
+                        .build())
+                .exceptionally(refused ->
+                        outcome.clear().setNumber(heartbeat.getNumber()).build());
+    }
+}

@@ -1,0 +1,176 @@
+package io.rollcall.server.cluster.forward;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.cluster.peer.PeerLink;
+import io.rollcall.server.cluster.peer.PeerLinks;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.v1.GatewayServiceGrpc;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards write requests to the gateway that owns the namespace, and relays that gateway's response. The forwarded
+ * call uses the same method and carries the original caller's identity. If forwarding fails before the request was
+ * sent, the call is refused with {@link Refusal#NOT_OWNER}.
+ *
+ * <p>A successful reply waits up to 3 s for this gateway to receive the change from etcd, so that the caller's next
+ * read at this gateway includes the change.
+ *
+ * <p>This interceptor runs immediately before the service, so the messages that it receives are already parsed.
+ */
+public final class ForwardingInterceptor implements ServerInterceptor {
+    private final Registry registry;
+    private final Predicate<MethodDescriptor<?, ?>> isChange;
+    private final PeerLinks peers;
+    private final Executor replyExecutor;
+
+    /** @param replyExecutor sends the replies, which would otherwise be sent on the registry's writer thread */
+    public ForwardingInterceptor(
+            Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, PeerLinks peers, Executor replyExecutor) {
+        this.replyExecutor = replyExecutor;
+        this.registry = registry;
+        this.isChange = isChange;
+        this.peers = peers;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        NamespaceName namespace = CurrentCall.caller().namespace();
+        return registry.of(namespace).isOwner() || !isChange.test(method)
+                ? next.startCall(call, headers)
+                : new ForwardingListener<>(call, registry.of(namespace), peers.link(namespace));
+    }
+
+    private static <Q, R> MethodDescriptor<Q, R> withFullServiceName(MethodDescriptor<Q, R> method) {
+        return method.toBuilder()
+                .setFullMethodName(MethodDescriptor.generateFullMethodName(
+                        GatewayServiceGrpc.SERVICE_NAME, String.valueOf(method.getBareMethodName())))
+                .build();
+    }
+
+    /**
+     * Forwards one call. The outgoing call is created in the incoming call's context, so canceling the incoming call
+     * also cancels the outgoing call.
+     */
+    private final class ForwardingListener<Q, R> extends ServerCall.Listener<Q> {
+        private final ServerCall<Q, R> call;
+        private final NamespaceRegistry namespace;
+        private final SendTracker sendTracker = new SendTracker();
+        private final ClientCall<Q, R> forwarded;
+        private boolean hasRequest;
+
+        ForwardingListener(ServerCall<Q, R> call, NamespaceRegistry namespace, PeerLink owner) {
+            this.namespace = namespace;
+            this.call = call;
+            this.forwarded = owner.channel()
+                    .newCall(
+                            withFullServiceName(call.getMethodDescriptor()),
+                            CallOptions.DEFAULT.withStreamTracerFactory(sendTracker));
+            // Request two messages although a unary call has only one, so that an extra message is detected.
+            call.request(2);
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            hasRequest = true;
+            forwarded.start(
+                    new ResponseRelay<>(call, namespace, sendTracker),
+                    ForwardedCallerInterceptor.header(CurrentCall.identity()));
+            forwarded.request(2);
+            forwarded.sendMessage(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (hasRequest) {
+                forwarded.halfClose();
+            } else {
+                throw Refusal.BAD_MESSAGE.because("the call contains no request message (expected: exactly one)");
+            }
+        }
+    }
+
+    /**
+     * Records whether the forwarded call has been sent. Once the call is sent, the namespace's owner may have applied
+     * the change, even if no response arrives.
+     */
+    private static final class SendTracker extends ClientStreamTracer.Factory {
+        private volatile boolean headersSent;
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void outboundHeaders() {
+                    headersSent = true;
+                }
+            };
+        }
+    }
+
+    private final class ResponseRelay<R> extends ClientCall.Listener<R> {
+        private final ServerCall<?, R> call;
+        private final NamespaceRegistry namespace;
+        private final SendTracker sendTracker;
+        private @Nullable R reply;
+
+        ResponseRelay(ServerCall<?, R> call, NamespaceRegistry namespace, SendTracker sendTracker) {
+            this.namespace = namespace;
+            this.call = call;
+            this.sendTracker = sendTracker;
+        }
+
+        @Override
+        public void onMessage(R message) {
+            reply = message;
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            R received = reply;
+            if (status.isOk() && received != null) {
+                // The change is durable, so the reply is sent even if this gateway does not catch up in time.
+                var unused = namespace
+                        .stateAtLeast(OwnerRevisionInterceptor.revisionIn(trailers))
+                        .whenCompleteAsync((state, timeout) -> send(received), replyExecutor);
+            } else {
+                RefusalStatus.close(call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
+            }
+        }
+
+        private void send(R received) {
+            try {
+                call.sendHeaders(new Metadata());
+                call.sendMessage(received);
+                call.close(Status.OK, new Metadata());
+            } catch (RuntimeException e) {
+                call.close(Status.fromThrowable(e), new Metadata());
+            }
+        }
+
+        private RefusedException noResponseError() {
+            return sendTracker.headersSent
+                    ? Refusal.STORE_UNAVAILABLE.because(
+                            "the gateway that owns the namespace did not respond, so it is unknown whether the change was"
+                                    + " applied; retry the request")
+                    : NamespaceRegistry.notOwner();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.rollcall.server.cluster.forward;
+
+import io.rollcall.peer.HeartbeatOutcome;
+import io.rollcall.server.cluster.peer.HeartbeatForwarder;
+import io.rollcall.server.cluster.peer.PeerLinks;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.liveness.RenewableSession;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Renews the leases of nodes whose namespace is owned by another gateway, by forwarding their heartbeats to that
+ * gateway. Thread-safe.
+ */
+public final class PeerLeases implements RemoteLeases {
+    private final PeerLinks peers;
+    private final Registry registry;
+    private final BooleanSupplier isServing;
+    private final Executor deferredExecutor;
+
+    /**
+     * @param isServing returns false once this gateway is shutting down. Heartbeat streams that break after that point
+     *     are not reported to the namespace's owner, because the owner would then suspect healthy nodes.
+     * @param deferredExecutor sends delayed heartbeat responses. A response is delayed until this gateway's copy of the
+     *     namespace has caught up with the owner's. Without this executor, the registry's writer thread would send
+     *     these responses.
+     */
+    public PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor deferredExecutor) {
+        this.peers = peers;
+        this.registry = registry;
+        this.isServing = isServing;
+        this.deferredExecutor = deferredExecutor;
+    }
+
+    @Override
+    public CompletableFuture<Optional<RenewableSession>> renew(
+            NamespaceName namespace, NodeId node, long incarnationNumber) {
+        HeartbeatForwarder heartbeats;
+        try {
+            heartbeats = peers.link(namespace).heartbeats();
+        } catch (RefusedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return heartbeats
+                .forward(namespace, node, incarnationNumber)
+                .thenCompose(outcome -> switch (outcome.getOutcome()) {
+                    case OUTCOME_ACCEPTED ->
+                        awaitLocalRevision(namespace, outcome)
+                                .thenApply(caughtUp -> Optional.of((beat, now) -> {
+                                    if (isServing.getAsBoolean()) {
+                                        heartbeats.reportBrokenStream(
+                                                namespace, node, incarnationNumber, outcome.getReceivedAt());
+                                    }
+                                }));
+                    case OUTCOME_NOT_FOUND ->
+                        awaitLocalRevision(namespace, outcome).thenApply(caughtUp -> Optional.empty());
+                    default -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
+                });
+    }
+
+    /**
+     * Returns a future that completes once this gateway's copy of the namespace has caught up to the revision in
+     * {@code outcome}, which is the owner's reply to a forwarded heartbeat.
+     */
+    private CompletableFuture<?> awaitLocalRevision(NamespaceName namespace, HeartbeatOutcome outcome) {
+        CompletableFuture<?> caughtUp = registry.of(namespace).stateAtLeast(outcome.getRevision());
+        return caughtUp.isDone() ? caughtUp : caughtUp.thenRunAsync(() -> {}, deferredExecutor);
+    }
+}

@@ -1,0 +1,10 @@
+package io.rollcall.server.cluster.peer;
+
+import io.rollcall.net.HostPort;
+
+/**
+ * The address and identity of a peer, which is another gateway in the gateway cluster.
+ *
+ * @param id the SPIFFE ID that the peer's certificate must contain
+ */
+public record PeerAddress(HostPort address, String id) {}

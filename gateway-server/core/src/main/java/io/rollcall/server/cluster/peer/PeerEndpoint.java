@@ -1,0 +1,87 @@
+package io.rollcall.server.cluster.peer;
+
+import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
+import io.grpc.netty.NettyServerBuilder;
+import io.rollcall.server.transport.DeferredParsing;
+import io.rollcall.server.transport.GrpcServers;
+import io.rollcall.server.transport.SocketTracker;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The gRPC server on the peer port, to which other gateways connect. Services run on Netty's event loops and must not
+ * block. This class is not thread-safe.
+ */
+public final class PeerEndpoint implements AutoCloseable {
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String host;
+    private final int port;
+    private final SocketTracker sockets;
+    private final Server server;
+
+    /**
+     * Creates an endpoint that is not yet listening.
+     *
+     * @param port the port to listen on, or 0 for any free port
+     * @param sockets tracks the accepted sockets; closing this endpoint also closes the tracker
+     * @param connectionFilter the filter that is notified of each connection after its handshake
+     * @param interceptors the interceptors for all services, outermost first
+     */
+    public PeerEndpoint(
+            String host,
+            int port,
+            PeerTls tls,
+            SocketTracker sockets,
+            ServerTransportFilter connectionFilter,
+            List<ServerInterceptor> interceptors,
+            List<ServerServiceDefinition> services) {
+        this.host = host;
+        this.port = port;
+        this.sockets = sockets;
+        NettyServerBuilder builder = sockets.serverBuilder(host, port)
+                .sslContext(tls.serverContext())
+                .directExecutor()
+                .addTransportFilter(connectionFilter)
+                .handshakeTimeout(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .maxInboundMessageSize(PeerTls.MAX_MESSAGE_BYTES)
+                .addServices(services.stream().map(DeferredParsing::of).toList());
+        GrpcServers.intercept(builder, interceptors);
+        this.server = builder.build();
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @throws IllegalArgumentException if the address cannot be bound
+     */
+    public PeerEndpoint start() {
+        GrpcServers.start(server, host, port, "--peer-port");
+        return this;
+    }
+
+    /** Returns the bound port. */
+    public int port() {
+        return server.getPort();
+    }
+
+    /** Stops accepting calls, and cancels the calls that are still open after a short drain timeout. */
+    @Override
+    public void close() {
+        server.shutdown();
+        try {
+            if (!server.awaitTermination(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                server.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            server.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+        sockets.close();
+    }
+}

@@ -1,0 +1,93 @@
+package io.rollcall.server.cluster.peer;
+
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.rollcall.server.auth.cert.CertificateRefusedException;
+import io.rollcall.server.auth.trust.PeerTrust;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusedException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Admits only calls from gateways of this gateway cluster. A peer must have a valid certificate and be registered as
+ * running in the shared store. Every call and every stream message is checked, so a revoked gateway loses access
+ * immediately.
+ */
+public final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");
+
+    private final PeerTrust trust;
+    private final Predicate<String> isRunning;
+    private final RefusalListener refusals;
+
+    /**
+     * @param isRunning tests whether a gateway with the given SPIFFE ID is running
+     * @param refusals the listener for calls that are refused because they do not come from a valid, running gateway
+     */
+    public PeerInterceptor(PeerTrust trust, Predicate<String> isRunning, RefusalListener refusals) {
+        this.refusals = refusals;
+        this.trust = trust;
+        this.isRunning = isRunning;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes transport) {
+        SSLSession session = transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        try {
+            X509Certificate[] chain = session == null
+                    ? new X509Certificate[0]
+                    : Arrays.copyOf(
+                            session.getPeerCertificates(),
+                            session.getPeerCertificates().length,
+                            X509Certificate[].class);
+            return transport.toBuilder().set(PEER, trust.identify(chain)).build();
+        } catch (CertificateRefusedException | SSLPeerUnverifiedException e) {
+            return transport; // Without the PEER attribute, all calls on this connection are refused.
+        }
+    }
+
+    private void admit(ServerCall<?, ?> call) {
+        try {
+            requireValidPeer(call.getAttributes());
+        } catch (RefusedException e) {
+            refusals.onRefused(call.getAttributes(), call.getMethodDescriptor().getFullMethodName(), e);
+            throw e;
+        }
+    }
+
+    private void requireValidPeer(Attributes connection) {
+        PeerTrust.Peer peer = connection.get(PEER);
+        if (peer == null) {
+            throw Refusal.CERTIFICATE_REQUIRED.because("the peer port accepts only gateways of this gateway cluster");
+        }
+        peer.requireValid();
+        if (!isRunning.test(peer.id())) {
+            throw Refusal.NOT_PERMITTED.because(peer.id() + " is not a running member of this gateway cluster");
+        }
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        admit(call);
+        ServerCall.Listener<Q> service = next.startCall(call, headers);
+        return new SimpleForwardingServerCallListener<>(service) {
+            @Override
+            public void onMessage(Q message) {
+                admit(call);
+                super.onMessage(message);
+            }
+        };
+    }
+}

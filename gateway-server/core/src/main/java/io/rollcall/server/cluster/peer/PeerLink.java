@@ -1,0 +1,147 @@
+package io.rollcall.server.cluster.peer;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.rollcall.peer.ActionOutcome;
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.HeartbeatAgesReply;
+import io.rollcall.peer.HeartbeatAgesRequest;
+import io.rollcall.peer.PeerConsoleServiceGrpc;
+import io.rollcall.peer.PeerServiceGrpc;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.registry.NamespaceRegistry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A connection to another gateway, used to forward calls and heartbeats. Thread-safe. */
+public final class PeerLink implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
+
+    private final ManagedChannel channel;
+    private final HeartbeatForwarder heartbeats;
+
+    /** @param onDisconnect called if the peer closes the connection */
+    PeerLink(ManagedChannel channel, LongSupplier nanos, Runnable onDisconnect) {
+        this.channel = channel;
+        this.heartbeats = new HeartbeatForwarder(PeerServiceGrpc.newStub(channel), nanos, onDisconnect);
+    }
+
+    /** Returns whether this link is closed and accepts no more requests. */
+    boolean isClosed() {
+        return heartbeats.isClosed();
+    }
+
+    public ManagedChannel channel() {
+        return channel;
+    }
+
+    public HeartbeatForwarder heartbeats() {
+        return heartbeats;
+    }
+
+    /**
+     * Forwards an administrator's console action to the peer.
+     *
+     * @return a future with the outcome. The future fails with a {@link io.rollcall.server.error.RefusedException} if
+     *     the action definitely had no effect, or with a {@link TimeoutException} if the result is unknown.
+     */
+    CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+        CompletableFuture<ActionOutcome> result = new CompletableFuture<>();
+        PeerConsoleServiceGrpc.newStub(channel).act(action, new StreamObserver<>() {
+            @Override
+            public void onNext(ActionOutcome outcome) {
+                result.complete(outcome);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                Metadata trailers = Status.trailersFromThrowable(failure);
+                result.completeExceptionally(refusal(
+                                Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers)
+                        .<Throwable>map(refused -> refused)
+                        .orElseGet(() -> new TimeoutException("the gateway that owns the namespace did not respond")));
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return result;
+    }
+
+    /**
+     * Returns the refusal to relay to the caller of a forwarded call, or empty if the peer sent no refusal.
+     *
+     * <p>Authentication and permission errors are converted to {@code NOT_OWNER}, so that the call is retried. This
+     * gateway has already authenticated and authorized the original caller, so such an error means that the peer
+     * rejected this gateway itself. An etcd record lists this gateway as running, and the peer rejects this gateway
+     * whenever that record is briefly missing.
+     */
+    public static Optional<RefusedException> refusal(Status status, Metadata trailers) {
+        return RefusalStatus.refusal(status, trailers)
+                .map(refused -> switch (refused.refusal().code()) {
+                    case UNAUTHENTICATED, PERMISSION_DENIED -> NamespaceRegistry.notOwner();
+                    default -> refused;
+                });
+    }
+
+    /**
+     * Requests from the peer a list of the nodes that have not sent a heartbeat recently. The list covers only the
+     * namespaces that the peer owns.
+     */
+    void heartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
+        PeerServiceGrpc.newStub(channel)
+                .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), new StreamObserver<>() {
+                    @Override
+                    public void onNext(HeartbeatAgesReply reply) {
+                        onReply.accept(reply);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        log.debug("failed to fetch the nodes' last heartbeat times from a peer gateway", failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+    }
+
+    /**
+     * Pings the peer, or closes the link if the peer is hung. A hung peer keeps its connections open, so requests would
+     * wait forever if this method did not close the link.
+     */
+    void checkLiveness() {
+        if (heartbeats.isResponsive()) {
+            heartbeats.ping();
+        } else {
+            close();
+        }
+    }
+
+    /**
+     * Closes the connection after its in-flight calls complete. This method is needed after the peer refuses the
+     * heartbeat stream, because that refusal makes {@link #isClosed} return true but leaves the connection open.
+     */
+    void closeGracefully() {
+        channel.shutdown();
+    }
+
+    /**
+     * Closes the link and cancels all in-flight requests. It is up to each caller to retry a request if that is safe.
+     */
+    @Override
+    public void close() {
+        // Close the heartbeat forwarder first, so that it does not mistake the channel's shutdown for a peer
+        // disconnect.
+        heartbeats.close();
+        channel.shutdownNow();
+    }
+}

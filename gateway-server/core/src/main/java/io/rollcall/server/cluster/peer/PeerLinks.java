@@ -1,0 +1,143 @@
+package io.rollcall.server.cluster.peer;
+
+import io.grpc.ManagedChannel;
+import io.rollcall.peer.ActionOutcome;
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.HeartbeatAgesReply;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.NamespaceRegistry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Maintains one connection to each of the other gateways. A connection is closed when it breaks or when the peer stops
+ * responding. Thread-safe.
+ */
+public final class PeerLinks implements AutoCloseable {
+    private final Membership membership;
+    private final Function<PeerAddress, ManagedChannel> connect;
+    private final LongSupplier nanos;
+    private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // this object's lock guards links and isClosed
+    private boolean isClosed;
+
+    /**
+     * The time in nanoseconds at which each peer was last known to be responsive. For a peer that has never replied,
+     * this is the time at which the peer was discovered.
+     */
+    private final Map<PeerAddress, Long> lastResponseAt = new ConcurrentHashMap<>();
+
+    /** This gateway's view of which gateways are running and which one owns each namespace. */
+    public interface Membership {
+        /** Returns the owner of a namespace, or empty if the owner is unknown or is this gateway. */
+        Optional<PeerAddress> ownerOf(NamespaceName namespace);
+
+        /** Returns the other gateways that accept connections from peers. */
+        Set<PeerAddress> others();
+
+        /** Called when the connection to a peer is lost. Must not block. */
+        void onDisconnect(PeerAddress peer);
+    }
+
+    /** @param nanos the monotonic clock, in nanoseconds */
+    public PeerLinks(Membership membership, Function<PeerAddress, ManagedChannel> connect, LongSupplier nanos) {
+        this.membership = membership;
+        this.connect = connect;
+        this.nanos = nanos;
+    }
+
+    /**
+     * Returns the connection to the gateway that owns the namespace.
+     *
+     * @throws RefusedException if no other gateway currently owns the namespace
+     */
+    public PeerLink link(NamespaceName namespace) {
+        return link(membership.ownerOf(namespace).orElseThrow(NamespaceRegistry::notOwner));
+    }
+
+    /** Forwards an administrator's console action to the namespace's owner. See {@link PeerLink#act}. */
+    public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+        try {
+            return link(new NamespaceName(action.getNamespace())).act(action);
+        } catch (RefusedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private synchronized PeerLink link(PeerAddress address) {
+        if (isClosed) {
+            throw NamespaceRegistry.notOwner();
+        }
+        PeerLink link = links.get(address);
+        if (link == null || link.isClosed()) {
+            if (link != null) {
+                link.closeGracefully();
+            }
+            link = new PeerLink(connect.apply(address), nanos, () -> membership.onDisconnect(address));
+            links.put(address, link);
+        }
+        return link;
+    }
+
+    /**
+     * Keeps a connection open to every peer, so that a peer's exit is detected immediately, and closes connections to
+     * unresponsive peers. Call this method several times per second.
+     */
+    public void checkPeers() {
+        Set<PeerAddress> peers = membership.others();
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            links.entrySet().stream()
+                    .filter(link -> !peers.contains(link.getKey()))
+                    .forEach(link -> link.getValue().close());
+            links.keySet().retainAll(peers);
+        }
+        lastResponseAt.keySet().retainAll(peers);
+        for (PeerAddress address : peers) {
+            PeerLink link = link(address);
+            link.checkLiveness();
+            if (link.heartbeats().hasEverReplied() || !lastResponseAt.containsKey(address)) {
+                lastResponseAt.put(address, nanos.getAsLong());
+            }
+        }
+    }
+
+    /** Returns, in sorted order, the addresses of the peers whose last response was more than {@code time} ago. */
+    public List<String> unresponsiveFor(Duration time) {
+        long now = nanos.getAsLong();
+        return lastResponseAt.entrySet().stream()
+                .filter(peer -> now - peer.getValue() > time.toNanos())
+                .map(peer -> peer.getKey().address().toString())
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Requests from each peer a list of the nodes that have not sent a heartbeat to that peer recently. Call this
+     * method every few seconds.
+     */
+    public void requestHeartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
+        List<PeerLink> open;
+        synchronized (this) {
+            open = List.copyOf(links.values());
+        }
+        open.forEach(link -> link.heartbeatAges(onReply));
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        links.values().forEach(PeerLink::close);
+    }
+}

@@ -1,0 +1,167 @@
+package io.rollcall.server.cluster.peer;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
+import io.rollcall.server.auth.trust.PeerTrust;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.transport.HostChannels;
+import io.rollcall.server.transport.ReloadableSslContext;
+import io.rollcall.server.transport.ServerCertificate;
+import io.rollcall.server.transport.ServerTls;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages mutual TLS between gateways. This class presents this gateway's certificate to the other gateways (its peers)
+ * and validates their certificates. This class is thread-safe.
+ */
+public final class PeerTls {
+    private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
+
+    /**
+     * The maximum size of a message between gateways. It exceeds gRPC's default of 4 MiB because the reply to a
+     * forwarded node registration lists all nodes of the namespace.
+     */
+    static final int MAX_MESSAGE_BYTES = 1 << 30;
+
+    private final GatewayConfig config;
+    private final PeerTrust trust;
+    private final Clock clock;
+    private final ReloadableSslContext serverContext;
+    private volatile ServerCertificate certificate;
+
+    /**
+     * Maps each outgoing channel to the authenticated gateway at its other end. The {@code AtomicReference} holds null
+     * until the channel's first handshake succeeds.
+     */
+    private final Map<ManagedChannel, AtomicReference<PeerTrust.@Nullable Peer>> outgoing = new ConcurrentHashMap<>();
+
+    /**
+     * Maps a peer's address to the reason why this gateway refused the peer's certificate. The entry is removed when a
+     * later handshake accepts the certificate.
+     */
+    private final Map<String, Reason> refusals = new ConcurrentHashMap<>();
+
+    /** @throws IllegalArgumentException if a file cannot be used; the message names the file */
+    public PeerTls(GatewayConfig config, PeerTrust trust, Clock clock) {
+        this.config = config;
+        this.trust = trust;
+        this.clock = clock;
+        this.certificate = load();
+        this.serverContext = new ReloadableSslContext(
+                ServerTls.context(certificate, trust.trustManagerForAnyPeer(), config.settings()),
+                certificate.chainInfo());
+    }
+
+    private ServerCertificate load() {
+        return ServerCertificate.load(
+                config.get(Setting.PEER_CERTIFICATE).orElseThrow(),
+                config.get(Setting.PEER_KEY).orElseThrow(),
+                clock.instant());
+    }
+
+    /** Returns the SPIFFE ID of this gateway's certificate. */
+    public String id() {
+        return trust.ownId(certificate.chain().get(0));
+    }
+
+    /**
+     * Reloads the certificate, key and trust material. A connection stays open as long as the peer gateway remains
+     * trusted.
+     *
+     * @throws IllegalArgumentException if a file cannot be used. The message names the file, and the previous
+     *     configuration stays active.
+     */
+    public void reload() {
+        ServerCertificate renewed = load();
+        String renewedId = trust.ownId(renewed.chain().get(0));
+        if (!renewedId.equals(id())) {
+            throw new IllegalArgumentException("peer-certificate: the new certificate has the SPIFFE ID " + renewedId
+                    + ", but the other gateways know this gateway as " + id()
+                    + "; changing the ID requires a restart");
+        }
+        SslContext context = ServerTls.context(renewed, trust.trustManagerForAnyPeer(), config.settings());
+        trust.reload(config); // No later step can fail, so the reload is all or nothing.
+        serverContext.replace(context, renewed.chainInfo());
+        certificate = renewed;
+    }
+
+    SslContext serverContext() {
+        return serverContext;
+    }
+
+    /**
+     * Returns a channel to another gateway. The channel connects on the first call.
+     *
+     * @param id the SPIFFE ID that the peer's certificate must have
+     */
+    public ManagedChannel connect(HostPort address, String id) {
+        AtomicReference<PeerTrust.@Nullable Peer> authenticatedPeer = new AtomicReference<>();
+        X509ExtendedTrustManager trustManager = trust.trustManagerFor(
+                id,
+                accepted -> {
+                    authenticatedPeer.set(accepted);
+                    refusals.remove(address.toString());
+                },
+                reason -> refusals.put(address.toString(), reason));
+        ManagedChannel channel = HostChannels.builder(address)
+                .sslContext(clientContext(trustManager))
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .directExecutor()
+                .build();
+        outgoing.put(channel, authenticatedPeer);
+        return channel;
+    }
+
+    /**
+     * Returns whether the gateway at this {@code host:port} presented a revoked certificate in the most recent
+     * handshake.
+     */
+    public boolean isRevoked(String address) {
+        return refusals.get(address) == Reason.CERTIFICATE_REVOKED;
+    }
+
+    /**
+     * Closes the channels to gateways whose certificates have been revoked or have expired since the handshake (I2).
+     * Should be called every second.
+     */
+    public void sweep() {
+        outgoing.keySet().removeIf(ManagedChannel::isTerminated);
+        outgoing.forEach((channel, authenticatedPeer) -> {
+            try {
+                Optional.ofNullable(authenticatedPeer.get()).ifPresent(PeerTrust.Peer::requireValid);
+            } catch (RefusedException e) {
+                log.warn("closing the connection to the gateway at {}: {}", channel.authority(), e.getMessage());
+                channel.shutdownNow();
+            }
+        });
+    }
+
+    private SslContext clientContext(X509ExtendedTrustManager trustManager) {
+        try {
+            return GrpcSslContexts.configure(
+                            SslContextBuilder.forClient().keyManager(certificate.key(), certificate.chain()),
+                            SslProvider.OPENSSL)
+                    .keyStoreType(ServerTls.KEY_STORE_TYPE)
+                    .trustManager(trustManager)
+                    .build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("cannot set up TLS for outgoing connections to other gateways", e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.rollcall.server.console;
+
+import io.rollcall.adminui.oidc.OidcSettings;
+import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.config.FileFailure;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.SmallFile;
+import io.rollcall.tls.ServerTrust;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Reads the {@code oidc-*} settings, which configure the OIDC provider for console sign-in. */
+public final class OidcConfigReader {
+    private OidcConfigReader() {}
+
+    /**
+     * Returns the settings of the OIDC provider, or empty if none is configured.
+     *
+     * @throws IOException if the client secret file cannot be read
+     * @throws IllegalArgumentException if the CA file is invalid, or if a CA file is configured for a provider that
+     *     does not use HTTPS
+     */
+    public static Optional<OidcSettings> of(GatewayConfig config) throws IOException {
+        Optional<URI> issuer = config.get(Setting.OIDC_ISSUER);
+        if (issuer.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Path> secret = config.get(Setting.OIDC_CLIENT_SECRET);
+        return Optional.of(new OidcSettings(
+                issuer.get(),
+                trust(issuer.get(), config.get(Setting.OIDC_CA)),
+                config.get(Setting.OIDC_CLIENT_ID),
+                secret.isPresent() ? secret(secret.get()) : "",
+                config.get(Setting.OIDC_SCOPES),
+                config.get(Setting.OIDC_GROUPS_CLAIM),
+                config.get(Setting.OIDC_ROLES)));
+    }
+
+    private static ServerTrust trust(URI issuer, Optional<Path> caFile) {
+        if (caFile.isPresent() && !"https".equals(issuer.getScheme())) {
+            throw new IllegalArgumentException(Setting.OIDC_CA + ": '" + caFile.get() + "' (allowed only if "
+                    + Setting.OIDC_ISSUER + " is an https URL)");
+        }
+        return caFile.map(file -> PemFile.serverTrust(Setting.OIDC_CA.name(), file))
+                .orElse(ServerTrust.JVM_DEFAULT);
+    }
+
+    private static String secret(Path file) throws IOException {
+        try {
+            return new String(SmallFile.bytes(file), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new IOException(
+                    Setting.OIDC_CLIENT_SECRET + ": " + file + " "
+                            + FileFailure.describe("cannot be read", e, "make it readable by the gateway's user"),
+                    e);
+        }
+    }
+}

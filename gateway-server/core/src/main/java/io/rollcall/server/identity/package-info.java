@@ -1,8 +1,0 @@
-/**
- * Authentication: validates the connection's client certificate and the call's token. The certificate and the token
- * must identify the same caller.
- */
-@NullMarked
-package io.rollcall.server.identity;
-
-import org.jspecify.annotations.NullMarked;

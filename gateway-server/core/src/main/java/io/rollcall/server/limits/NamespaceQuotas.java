@@ -1,0 +1,96 @@
+package io.rollcall.server.limits;
+
+import io.rollcall.server.config.Settings;
+import io.rollcall.server.namespace.NamespaceName;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the quotas of every namespace, which can be changed at runtime. The {@code admission} package enforces the
+ * limits on rates and calls, and the {@code registry} package enforces the limits on nodes and metadata. Thread-safe.
+ *
+ * <p>An administrator can override a namespace's configured quotas. The resulting values are called the effective
+ * quotas. For example:
+ *
+ * <pre>
+ *                quota-nodes   quota-read-rate
+ *   configured   10000         500
+ *   override     200           none
+ *   effective    200           500
+ * </pre>
+ */
+public final class NamespaceQuotas {
+    /** Supplies the overrides that take precedence over the configured quotas. Implementations must be thread-safe. */
+    @FunctionalInterface
+    public interface Overrides {
+        /** Returns the configured quotas with the namespace's overrides applied. */
+        Settings apply(NamespaceName namespace, Settings configured);
+    }
+
+    private final Overrides overrides;
+    private volatile Map<NamespaceName, Settings> configured;
+    private volatile Map<NamespaceName, Settings> effective = Map.of();
+
+    /** Creates an instance without overrides. */
+    public NamespaceQuotas(Map<NamespaceName, Settings> configured) {
+        this(configured, (namespace, quotas) -> quotas);
+    }
+
+    /** @param overrides the source of overrides; {@link #refresh} must be called whenever they change */
+    public NamespaceQuotas(Map<NamespaceName, Settings> configured, Overrides overrides) {
+        this.configured = Map.copyOf(configured);
+        this.overrides = overrides;
+        refresh();
+    }
+
+    /**
+     * Replaces the configured quotas. The new values apply to subsequent gRPC calls. A namespace that is missing from
+     * {@code newQuotas} keeps its previous quotas, because its clients may still have calls in flight.
+     */
+    public synchronized void replace(Map<NamespaceName, Settings> newQuotas) {
+        Map<NamespaceName, Settings> all = new HashMap<>(configured);
+        all.putAll(newQuotas);
+        configured = Map.copyOf(all);
+        refresh();
+    }
+
+    /**
+     * Recomputes every namespace's effective quotas from the current overrides. Subsequent gRPC calls use the result.
+     */
+    public synchronized void refresh() {
+        Map<NamespaceName, Settings> all = new HashMap<>();
+        configured.forEach((namespace, quotas) -> all.put(namespace, overrides.apply(namespace, quotas)));
+        effective = Map.copyOf(all);
+    }
+
+    /** Returns whether the namespace has been configured at any time since the gateway started. */
+    public boolean isKnown(NamespaceName namespace) {
+        return configured.containsKey(namespace);
+    }
+
+    /**
+     * Returns the effective quotas, including overrides.
+     *
+     * @throws IllegalArgumentException if the namespace is unknown
+     */
+    public Settings of(NamespaceName namespace) {
+        return require(effective.get(namespace), namespace);
+    }
+
+    /**
+     * Returns the quotas from the configuration, without overrides.
+     *
+     * @throws IllegalArgumentException if the namespace is unknown
+     */
+    public Settings configured(NamespaceName namespace) {
+        return require(configured.get(namespace), namespace);
+    }
+
+    private static Settings require(@Nullable Settings found, NamespaceName namespace) {
+        if (found == null) {
+            throw new IllegalArgumentException("cannot look up quotas: unknown namespace " + namespace);
+        }
+        return found;
+    }
+}

@@ -1,0 +1,80 @@
+package io.rollcall.server.limits.admission;
+
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.ConsumptionProbe;
+import io.github.bucket4j.TimeMeter;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.Settings;
+import io.rollcall.server.error.Refusal;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/**
+ * The rate limiters of one namespace. Each is a token bucket that holds {@value #BURST_SECONDS} seconds' worth of
+ * requests, to allow for bursts such as a cluster starting up. Thread-safe and lock-free.
+ */
+final class NamespaceRateLimiter {
+    static final int BURST_SECONDS = 5;
+
+    private final Settings quotas;
+    private final Bucket writes;
+    private final Bucket reads;
+    private final NodeRateLimiter nodeLimiter;
+    private final RandomGenerator random;
+
+    NamespaceRateLimiter(Settings quotas, TimeMeter time, RandomGenerator random) {
+        this.quotas = quotas;
+        this.writes = bucket(quotas.get(Setting.QUOTA_WRITE_RATE), time);
+        this.reads = bucket(quotas.get(Setting.QUOTA_READ_RATE), time);
+        this.nodeLimiter = new NodeRateLimiter(quotas.get(Setting.QUOTA_NODE_WRITE_RATE), time::currentTimeNanos);
+        this.random = random;
+    }
+
+    private static Bucket bucket(int perSecond, TimeMeter time) {
+        return Bucket.builder()
+                .addLimit(limit ->
+                        limit.capacity((long) perSecond * BURST_SECONDS).refillGreedy(perSecond, Duration.ofSeconds(1)))
+                .withCustomTimePrecision(time)
+                .build();
+    }
+
+    Settings quotas() {
+        return quotas;
+    }
+
+    /** @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its write rate limit */
+    void admitWrite() {
+        admit(writes, "write", quotas.get(Setting.QUOTA_WRITE_RATE));
+    }
+
+    /** Returns the per-node rate limiter, which applies in addition to the namespace's limits. */
+    NodeRateLimiter nodeLimiter() {
+        return nodeLimiter;
+    }
+
+    /** @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its read rate limit */
+    void admitRead() {
+        admit(reads, "read", quotas.get(Setting.QUOTA_READ_RATE));
+    }
+
+    /**
+     * Takes additional tokens from the read bucket for an expensive read that was already admitted. The bucket's
+     * balance may become negative, in which case later reads are refused until it has refilled.
+     */
+    void chargeReads(long count) {
+        var unused = reads.consumeIgnoringRateLimits(count);
+    }
+
+    private void admit(Bucket bucket, String kind, int perSecond) {
+        ConsumptionProbe probe = bucket.tryConsumeAndReturnRemaining(1);
+        if (!probe.isConsumed()) {
+            // Add up to a second of jitter, so that the refused callers do not all retry at the same time.
+            Duration delay = Duration.ofNanos(probe.getNanosToWaitForRefill())
+                    .plusMillis(random.nextInt((int) Duration.ofSeconds(1).toMillis()));
+            throw Refusal.RATE_EXCEEDED
+                    .because("this namespace exceeded its " + kind + " rate limit of " + perSecond
+                            + " per second; try again later")
+                    .retryAfter(delay);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.rollcall.server.ops.health;
+
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Raises an alarm while calls fail because direct (off-heap) memory is exhausted. This class detects such failures in
+ * two ways. As a {@link RefusalListener}, it observes calls that the gateway refuses. As a gRPC stream tracer, it
+ * observes calls that fail inside Netty. Thread-safe.
+ */
+public final class DirectMemoryAlarm extends ServerStreamTracer.Factory implements RefusalListener {
+    private static final Subject SUBJECT = Subject.of(AlarmType.DIRECT_MEMORY);
+    private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final Alarms alarms;
+    private final LongSupplier nanos;
+    private final ServerStreamTracer sharedTracer = new ServerStreamTracer() {
+        @Override
+        public void streamClosed(Status status) {
+            Throwable cause = status.getCause();
+            if (cause != null && OutOfMemory.exitOrRefuse(cause)) {
+                raise();
+            }
+        }
+    };
+    private volatile long lastFailureNanos;
+    private volatile boolean isRaised;
+
+    /** @param nanos the monotonic clock, in nanoseconds */
+    public DirectMemoryAlarm(Alarms alarms, LongSupplier nanos) {
+        this.alarms = alarms;
+        this.nanos = nanos;
+    }
+
+    @Override
+    public void onRefused(Attributes connection, String method, RefusedException refusal) {
+        if (refusal.refusal() == Refusal.OUT_OF_MEMORY) {
+            raise();
+        }
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
+        return sharedTracer;
+    }
+
+    private void raise() {
+        lastFailureNanos = nanos.getAsLong();
+        if (!isRaised) {
+            isRaised = true;
+            alarms.raise(
+                    SUBJECT,
+                    "direct (off-heap) memory is exhausted by request and response buffers",
+                    "calls that need more memory are refused with OUT_OF_MEMORY or aborted, while other calls continue",
+                    "raise -XX:MaxDirectMemorySize (which defaults to -Xmx), or lower quota-buffered-bytes");
+        }
+    }
+
+    /** Clears the alarm once no call has failed for a minute. Call this method every few seconds. */
+    public void check() {
+        if (isRaised && nanos.getAsLong() - lastFailureNanos > QUIET_NANOS) {
+            isRaised = false;
+            alarms.clear(SUBJECT);
+        }
+    }
+}

@@ -1,0 +1,269 @@
+package io.rollcall.server.ops.metrics;
+
+import io.grpc.ServerServiceDefinition;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rollcall.server.api.xds.XdsApi;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.auth.Connections;
+import io.rollcall.server.auth.TokenCache;
+import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.config.Version;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.transport.DirectMemory;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The gateway's Prometheus metrics. Namespace gauges are read from the registry on each scrape, so they add no cost to
+ * writes. Thread-safe.
+ */
+public final class GatewayMetrics implements AutoCloseable {
+    private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
+    private final Registry registry;
+    private final List<NamespaceGauge> namespaceGauges;
+    private final Alarms alarms;
+    private final XdsApi xds;
+    private final MultiGauge alarmGauge;
+    private final MultiGauge nodeGauge;
+    /**
+     * One counter per namespace, which counts the xDS responses that clients rejected (NACKs). This class adds and
+     * removes the counters itself, because Micrometer has no equivalent of MultiGauge for counters. Guarded by
+     * {@code this}.
+     */
+    private final Map<NamespaceName, FunctionCounter> nackCounters = new HashMap<>();
+
+    private final HandlingTimes handlingTimes = new HandlingTimes();
+
+    /**
+     * @param policies the source of the signing key counts
+     * @param tokens the source of the signature verification count
+     * @param xds the source of the xDS client statistics
+     * @param audit the source of the refusal and handshake failure counts
+     * @param alarms the active alarms, each of which is exported as one Prometheus time series
+     */
+    public GatewayMetrics(
+            Registry registry,
+            Connections connections,
+            TrustPolicies policies,
+            TokenCache tokens,
+            XdsApi xds,
+            Audit audit,
+            Alarms alarms) {
+        this.registry = registry;
+        this.alarms = alarms;
+        this.xds = xds;
+        this.alarmGauge = MultiGauge.builder("rollcall.alarm")
+                .description(
+                        "Set to 1 for each active alarm, by type and namespace. Gateway-wide alarms have the namespace"
+                                + " 'gateway'. See the log or the console for details.")
+                .register(meters);
+        this.nodeGauge = MultiGauge.builder("rollcall.nodes")
+                .description(
+                        "Number of listed nodes, by status: active, suspected (heartbeats are missing, but the lease"
+                                + " has not expired) or failed (the lease has expired).")
+                .register(meters);
+        this.namespaceGauges = List.of(
+                new NamespaceGauge(
+                        "rollcall.connections",
+                        "Number of connections that the namespace's clients have open to this gateway.",
+                        namespace -> connections.count(namespace.name())),
+                new NamespaceGauge(
+                        "rollcall.token.keys",
+                        "Number of keys in the namespace's key set that are used to verify tokens.",
+                        namespace -> policies.usableKeyCount(namespace.name())),
+                new NamespaceGauge(
+                        "rollcall.token.keys.ignored",
+                        "Number of keys in the namespace's key set that are ignored. The log and the audit log give the"
+                                + " reasons.",
+                        namespace -> policies.ignoredKeyCount(namespace.name())),
+                gauge(
+                        "rollcall.revision",
+                        "Current revision of the namespace, which increases with every change.",
+                        NamespaceState::revision),
+                gauge(
+                        "rollcall.epoch",
+                        "Current epoch of the namespace. Each bootstrap reset increments the epoch.",
+                        state -> state.bootstrap().epoch()),
+                gauge(
+                        "rollcall.term",
+                        "Highest Raft term reported for the namespace in the current epoch.",
+                        state -> state.leader().term()),
+                gauge(
+                        "rollcall.leader.id",
+                        "Node id of the namespace's current leader, or 0 if there is no leader.",
+                        GatewayMetrics::leader),
+                new NamespaceGauge(
+                        "rollcall.xds.streams",
+                        "Number of xDS streams that the namespace's clients have open to this gateway.",
+                        namespace -> xds.status(namespace.name()).streams()),
+                new NamespaceGauge(
+                        "rollcall.xds.nodes.excluded",
+                        "Number of nodes that are excluded from xDS responses, such as nodes registered by host name.",
+                        namespace ->
+                                xds.status(namespace.name()).excludedNodes().size()));
+        Gauge.builder(
+                        "rollcall.store.writable",
+                        registry,
+                        it -> it.storeHealth().isWritable() ? 1 : 0)
+                .description("Whether the store accepts writes (1) or not (0). Writes are refused while this is 0.")
+                .register(meters);
+        Gauge.builder("rollcall.audit.writable", audit, it -> it.isWritable() ? 1 : 0)
+                .description(
+                        "Whether the audit log can be written (1) or not (0). While this is 0, writes are refused and"
+                                + " other audit events are queued.")
+                .register(meters);
+        Gauge.builder("rollcall.audit.lost", audit, Audit::lost)
+                .description(
+                        "Number of audit events that were dropped because the queue was full. A dropped event is counted"
+                                + " only until its loss is reported in the audit log.")
+                .register(meters);
+        FunctionCounter.builder("rollcall.token.verifications", tokens, TokenCache::verifications)
+                .description("Total number of token signature verifications. Tokens found in a cache are not counted.")
+                .register(meters);
+        for (Refusal reason : Refusal.values()) {
+            FunctionCounter.builder("rollcall.refusals", audit, it -> it.refusals(reason))
+                    .description("Total number of refused calls, by the error reason returned to the caller.")
+                    .tag("reason", reason.name())
+                    .register(meters);
+        }
+        for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
+            FunctionCounter.builder("rollcall.handshake.failures", audit, it -> it.handshakeFailures(reason))
+                    .description("Total number of failed TLS handshakes on the node port, by reason.")
+                    .tag("reason", reason.label())
+                    .register(meters);
+        }
+        Gauge.builder("rollcall.memory.direct", DirectMemory::used)
+                .description("Direct (off-heap) memory used by messages in transit, in bytes.")
+                .baseUnit("bytes")
+                .register(meters);
+        Gauge.builder("rollcall.info", () -> 1)
+                .description("Always 1. The labels give the gateway version and the registry id.")
+                .tags("version", Version.current(), "registry", registry.id())
+                .register(meters);
+        gcMetrics.bindTo(meters);
+        new JvmMemoryMetrics().bindTo(meters);
+        new JvmThreadMetrics().bindTo(meters);
+        new ProcessorMetrics().bindTo(meters);
+        new FileDescriptorMetrics().bindTo(meters);
+    }
+
+    /** Creates the call metrics for an endpoint that serves the given services. */
+    public CallMetrics newCallMetrics(Collection<ServerServiceDefinition> services, LongSupplier nanos) {
+        return new CallMetrics(meters, services, handlingTimes, nanos);
+    }
+
+    /** Returns the recorder that collects call durations from the metrics created by {@link #newCallMetrics}. */
+    public HandlingTimes handlingTimes() {
+        return handlingTimes;
+    }
+
+    /** Returns all metrics in Prometheus' text format. */
+    public String scrape() {
+        namespaceGauges.forEach(NamespaceGauge::refresh);
+        nodeGauge.register(
+                registry.all().stream().flatMap(GatewayMetrics::nodeRows).toList(), true);
+        refreshNackCounters();
+        alarmGauge.register(alarms.all().stream().map(GatewayMetrics::row).toList(), true);
+        return meters.scrape();
+    }
+
+    private synchronized void refreshNackCounters() {
+        Set<NamespaceName> served =
+                registry.all().stream().map(NamespaceRegistry::name).collect(Collectors.toSet());
+        nackCounters.forEach((name, counter) -> {
+            if (!served.contains(name)) {
+                meters.remove(counter);
+            }
+        });
+        nackCounters.keySet().retainAll(served);
+        served.forEach(name -> nackCounters.computeIfAbsent(name, this::nackCounter));
+    }
+
+    private FunctionCounter nackCounter(NamespaceName namespace) {
+        return FunctionCounter.builder(
+                        "rollcall.xds.nacks", xds, it -> it.status(namespace).nacks())
+                .description(
+                        "Total number of xDS responses that clients have rejected (NACKs). The audit log gives the reasons.")
+                .tag("namespace", namespace.value())
+                .register(meters);
+    }
+
+    private static Stream<Row<?>> nodeRows(NamespaceRegistry namespace) {
+        NamespaceState state = namespace.state();
+        Tags tags = Tags.of("namespace", namespace.name().value());
+        return Stream.of(
+                Row.of(tags.and("status", "active"), state.liveCount() - state.suspected()),
+                Row.of(tags.and("status", "suspected"), state.suspected()),
+                Row.of(tags.and("status", "failed"), state.failed()));
+    }
+
+    private NamespaceGauge gauge(String name, String description, ToDoubleFunction<NamespaceState> value) {
+        return new NamespaceGauge(name, description, namespace -> value.applyAsDouble(namespace.state()));
+    }
+
+    private static Row<?> row(Alarm alarm) {
+        return Row.of(
+                Tags.of(
+                        "type",
+                        alarm.subject().type().name().toLowerCase(Locale.ROOT),
+                        "namespace",
+                        alarm.subject().namespace().map(NamespaceName::value).orElse("gateway")),
+                1);
+    }
+
+    private static double leader(NamespaceState state) {
+        return state.leaderNode().map(node -> node.id().value()).orElse(0);
+    }
+
+    /** A gauge that exports one time series for each namespace that the gateway serves. */
+    private final class NamespaceGauge {
+        private final MultiGauge gauge;
+        private final ToDoubleFunction<NamespaceRegistry> value;
+
+        NamespaceGauge(String name, String description, ToDoubleFunction<NamespaceRegistry> value) {
+            this.gauge = MultiGauge.builder(name).description(description).register(meters);
+            this.value = value;
+        }
+
+        void refresh() {
+            gauge.register(registry.all().stream().map(this::row).toList(), true);
+        }
+
+        private Row<?> row(NamespaceRegistry namespace) {
+            return Row.of(Tags.of("namespace", namespace.name().value()), value.applyAsDouble(namespace));
+        }
+    }
+
+    @Override
+    public void close() {
+        gcMetrics.close();
+        meters.close();
+    }
+}

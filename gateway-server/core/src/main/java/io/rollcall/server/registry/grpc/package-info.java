@@ -1,5 +1,0 @@
-/** The registry's gRPC methods, including request validation and reply encoding. */
-@NullMarked
-package io.rollcall.server.registry.grpc;
-
-import org.jspecify.annotations.NullMarked;

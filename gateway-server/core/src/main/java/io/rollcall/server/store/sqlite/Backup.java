@@ -1,0 +1,162 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.config.UserPath;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.watchdog.Program;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.store.RegistryIds;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Writes a consistent backup of the store, even while a gateway is using it. This class is run by
+ * {@code scripts/backup}.
+ *
+ * <p>The file is marked as a backup, so the first gateway that opens it assigns a new registry id. A new id is needed
+ * because the restored registry reuses revision numbers. The original registry may already have used those numbers for
+ * other changes.
+ */
+public final class Backup {
+    private static final String NO_BACKUP = "No backup was made: ";
+    private static final int FAILED = 1;
+    private static final int BAD_ARGUMENTS = 2;
+
+    private Backup() {}
+
+    /** @param arguments the gateway's data directory and the backup file to write */
+    public static void main(String[] arguments) {
+        Program.run(NO_BACKUP, FAILED, () -> run(arguments));
+    }
+
+    private static void run(String[] arguments) throws IOException {
+        if (arguments.length != 2) {
+            fail("expected two arguments, the gateway's data directory and the backup file", BAD_ARGUMENTS);
+        }
+        try {
+            Path file = UserPath.of(arguments[1]).toAbsolutePath();
+            copy(UserPath.of(arguments[0]), file);
+            System.out.printf(Locale.ROOT, "Backup written to %s (%,d bytes)%n", file, Files.size(file));
+        } catch (IllegalArgumentException e) {
+            fail("invalid path: " + e.getMessage(), BAD_ARGUMENTS);
+        }
+    }
+
+    private static void fail(String reason, int code) {
+        Program.exit(NO_BACKUP + reason, code);
+    }
+
+    /**
+     * Writes a backup of the store in a data directory. The file gets its final name only after it is complete and
+     * fsynced.
+     *
+     * @throws IOException if there is no store, or if the backup file already exists or cannot be written
+     */
+    static void copy(Path dataDir, Path to) throws IOException {
+        SqliteLibrary.require();
+        DatabaseFile store = DatabaseFile.in(dataDir);
+        if (!Files.exists(store.path())) {
+            throw new IOException(store.path() + " does not exist; specify the gateway's data directory");
+        }
+        store.inspect();
+        writeAtomically(to, unfinished -> copy(store, unfinished));
+    }
+
+    /**
+     * Writes a backup of a registry that was read from another store, such as etcd.
+     *
+     * @throws IOException if the backup file already exists or cannot be written
+     */
+    public static void write(Map<NamespaceName, StoredNamespace> namespaces, Path to, SecureRandom random)
+            throws IOException {
+        SqliteLibrary.require();
+        writeAtomically(to, unfinished -> {
+            try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
+                Schema.current().upgrade(connection);
+                new SqliteSession(connection).fill(namespaces);
+                // Write the registry id last, so that an unfinished file cannot be restored.
+                Sqlite.inTransaction(
+                        connection,
+                        statement -> DatabaseFile.mark(statement, RegistryIds.newId(random), DatabaseFile.BACKUP));
+            }
+        });
+    }
+
+    /**
+     * Reads a backup, or the store of a stopped gateway.
+     *
+     * @throws IOException if the file is missing, is corrupt, or is not a Rollcall database
+     */
+    public static Map<NamespaceName, StoredNamespace> read(Path from) throws IOException {
+        SqliteLibrary.require();
+        DatabaseFile file = new DatabaseFile(from);
+        if (!Files.exists(from)) {
+            throw new IOException(from + " does not exist; specify a file created by scripts/backup");
+        }
+        file.inspect();
+        try (Connection connection =
+                file.hasWal() ? Sqlite.connectReadOnly(file) : Sqlite.connectReadOnlyWithoutWal(file)) {
+            Sqlite.checkRegistry(file, connection);
+            Schema.current().requireSupported(connection);
+            return new SqliteReader(connection).read();
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    private interface DatabaseWriter {
+        void writeTo(DatabaseFile unfinished) throws SQLException, IOException;
+    }
+
+    /** Writes to a temporary file, and renames that file after it is complete and fsynced. */
+    private static void writeAtomically(Path to, DatabaseWriter writer) throws IOException {
+        DatabaseFile unfinished = new DatabaseFile(to.resolveSibling(to.getFileName() + ".unfinished"));
+        try {
+            if (Files.exists(to)) {
+                throw new FileAlreadyExistsException(to.toString());
+            }
+            Files.deleteIfExists(unfinished.path());
+            unfinished.createOwnerOnly(); // SQLite accepts an existing file if it is empty
+            writer.writeTo(unfinished);
+            DurableFiles.force(unfinished.path());
+            Files.move(unfinished.path(), to);
+            DurableFiles.forceParentDirectory(to);
+        } catch (SQLException e) {
+            throw Sqlite.failure(unfinished, e);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException(to + " already exists; specify another file", e);
+        }
+    }
+
+    private static void copy(DatabaseFile store, DatabaseFile unfinished) throws SQLException, IOException {
+        try (Connection connection = Sqlite.connect(store);
+                PreparedStatement copy = connection.prepareStatement("VACUUM INTO ?")) {
+            Sqlite.checkRegistry(store, connection);
+            copy.setString(1, unfinished.path().toString());
+            copy.execute();
+        } catch (SQLException e) {
+            throw Sqlite.failure(store, e);
+        }
+        // Open the copy without a write-ahead log, so that the backup remains a single file.
+        try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
+            AuditEndTable.erase(connection);
+            markAsBackup(connection);
+        }
+    }
+
+    /** Marks the database as a backup, so that the first gateway to open it assigns a new registry id. */
+    private static void markAsBackup(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA application_id = " + DatabaseFile.BACKUP);
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.config.FileFailure;
+import io.rollcall.server.config.OwnerOnly;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An SQLite database file. Inspects the file's 100-byte header (<a
+ * href="https://www.sqlite.org/fileformat2.html#the_database_header">SQLite file format §1.3</a>) before SQLite opens
+ * and possibly modifies the file.
+ */
+final class DatabaseFile {
+    /** The application id in the header of a store that a gateway has opened: "Roll" in ASCII. */
+    static final int LIVE = 0x526F6C6C;
+
+    /** The application id in the header of a backup that no gateway has opened yet: "Copy" in ASCII. */
+    static final int BACKUP = 0x436F7079;
+
+    private static final byte[] MAGIC = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
+    private static final int APPLICATION_ID_OFFSET = 68;
+    private static final int HEADER_BYTES = 100;
+
+    private final Path path;
+    private final String recoveryAdvice;
+
+    DatabaseFile(Path path) {
+        this(
+                path,
+                "restore a backup. To start with an empty registry instead, in which every cluster is bootstrapped"
+                        + " again, create an empty file named " + SqliteStore.FILE + DatabaseCreation.SUFFIX
+                        + " in the data directory");
+    }
+
+    /**
+     * @param recoveryAdvice the instructions for the operator that are included in the error message if the file is
+     *     corrupt or missing
+     */
+    DatabaseFile(Path path, String recoveryAdvice) {
+        this.path = path;
+        this.recoveryAdvice = recoveryAdvice;
+    }
+
+    /** Returns the registry's database in a gateway's data directory. */
+    static DatabaseFile in(Path directory) throws IOException {
+        return new DatabaseFile(resolve(directory, SqliteStore.FILE));
+    }
+
+    /** Returns the absolute path of a database. Symbolic links are resolved, as SQLite resolves them. */
+    static Path resolve(Path directory, String name) throws IOException {
+        Path path = directory.resolve(name).toAbsolutePath();
+        return Files.exists(path) ? path.toRealPath() : path;
+    }
+
+    /**
+     * Marks the database as a live store, as opposed to a backup, and sets its registry id. Must be called in a
+     * transaction.
+     */
+    static void markLive(Statement statement, String registryId) throws SQLException {
+        mark(statement, registryId, LIVE);
+    }
+
+    /** Like {@link #markLive}, but sets the given application id. */
+    static void mark(Statement statement, String registryId, int applicationId) throws SQLException {
+        statement.execute("INSERT OR REPLACE INTO registry (one, id) VALUES (1, '" + registryId + "')");
+        statement.execute("PRAGMA application_id = " + applicationId);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /**
+     * Returns the path of SQLite's write-ahead log (WAL). If a process was killed, the WAL may contain committed
+     * changes, so the WAL must be kept with the database file.
+     */
+    Path walPath() {
+        return path.resolveSibling(path.getFileName() + "-wal");
+    }
+
+    /**
+     * Returns the path of SQLite's rollback journal, which holds the original pages while a database is not yet in WAL
+     * mode.
+     */
+    Path rollbackJournal() {
+        return path.resolveSibling(path.getFileName() + "-journal");
+    }
+
+    /** Returns whether the WAL may contain changes that are not in the database file. */
+    boolean hasWal() throws IOException {
+        return isNonEmpty(walPath());
+    }
+
+    boolean exists() {
+        return Files.exists(path);
+    }
+
+    private static boolean isNonEmpty(Path file) throws IOException {
+        return Files.exists(file) && Files.size(file) > 0;
+    }
+
+    /** Returns whether the file is a backup that no gateway has opened. The WAL is ignored. */
+    boolean isBackup() throws IOException {
+        return isNonEmpty(path) && ByteBuffer.wrap(header()).getInt(APPLICATION_ID_OFFSET) == BACKUP;
+    }
+
+    /**
+     * Creates the database file if it is missing. The new file is empty and accessible only to its owner. SQLite
+     * applies the same permissions to auxiliary files, such as the write-ahead log.
+     *
+     * @throws IOException if the file cannot be created; the message explains what to do
+     */
+    void createOwnerOnly() throws IOException {
+        try {
+            OwnerOnly.createFile(path);
+            for (String suffix : List.of("-wal", "-shm", "-journal")) {
+                OwnerOnly.restrict(path.resolveSibling(path.getFileName() + suffix));
+            }
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    path + " "
+                            + FileFailure.describe(
+                                    "cannot be created",
+                                    e,
+                                    "check that the disk has free space and that the gateway's user can write to the directory"),
+                    e);
+        }
+    }
+
+    /**
+     * Returns the JDBC URL. The path is URI-encoded, so that the driver does not interpret characters such as
+     * {@code ?}.
+     */
+    String url() {
+        return "jdbc:sqlite:" + path.toUri();
+    }
+
+    /** Returns a read-only JDBC URL. Its {@code immutable} parameter makes SQLite ignore the write-ahead log. */
+    String urlWithoutWal() {
+        return url() + "?immutable=1";
+    }
+
+    /** Returns a key, such as the inode number, that identifies the file regardless of the file's name. */
+    Object key() throws IOException {
+        Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        return key == null ? path : key;
+    }
+
+    /**
+     * Checks the file's header without using SQLite, and refuses a file that cannot be a Rollcall database.
+     *
+     * @throws IOException if the file is refused; the message explains what to do
+     */
+    void inspect() throws IOException {
+        if (!isNonEmpty(path) && hasWal()) {
+            throw new IOException(path + " is missing or empty, but its write-ahead log "
+                    + walPath().getFileName()
+                    + " exists; restore the database file, or restore a backup into an empty directory");
+        }
+        if (!exists()) {
+            if (Files.isSymbolicLink(path)) {
+                throw new IOException(path + " is a symbolic link to a file that does not exist; restore that file");
+            }
+            return;
+        }
+        if (!isNonEmpty(path)) {
+            // SQLite would treat an empty file as a new database.
+            throw damaged("it is empty, possibly because copying it was interrupted");
+        }
+        byte[] header = header();
+        if (header.length < HEADER_BYTES || !Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            throw damaged("it has no SQLite header");
+        }
+        int application = ByteBuffer.wrap(header).getInt(APPLICATION_ID_OFFSET);
+        if (application != LIVE && application != BACKUP && application != 0) {
+            throw new IOException(path + " is another program's database; use a different --data-dir");
+        }
+    }
+
+    IOException missing() {
+        return new IOException(path + " is missing, but a gateway has used this data directory before; check the"
+                + " settings data-dir and store, or " + recoveryAdvice);
+    }
+
+    IOException damaged(String detail) {
+        return damaged(detail, null);
+    }
+
+    IOException damaged(String detail, @Nullable Exception cause) {
+        return new IOException(
+                path + " is damaged (" + detail
+                        + "); nothing was changed. Move this file to another directory together with "
+                        + walPath().getFileName()
+                        + ", keep both files for later recovery, and " + recoveryAdvice,
+                cause);
+    }
+
+    private byte[] header() throws IOException {
+        try (InputStream file = Files.newInputStream(path)) {
+            return file.readNBytes(HEADER_BYTES);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.config.GatewayConfig;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Detects that a database is missing from a data directory that has been used (D3). A new registry would let clusters
+ * bootstrap again, and a new console database would unblock certificates and create another administrator.
+ */
+public final class LostDatabases {
+    private LostDatabases() {}
+
+    /**
+     * Must be called before the audit log is opened, because the audit log shows that the directory has been used.
+     *
+     * @throws IOException if a database has been lost; the message explains what to do
+     */
+    public static void requireNone(GatewayConfig config, Path directory) throws IOException {
+        boolean hasAuditLog = hasAuditLog(directory.resolve("audit"));
+        if (config.isEmbedded()) {
+            SqliteStore.requireNotLost(directory, hasAuditLog);
+        }
+        if (!config.isShared()) {
+            // Neither file is sufficient evidence. Builds without a console also wrote an audit log, and an operator
+            // may put the console's metrics token into a new directory.
+            SqliteConsoleStore.requireNotLost(
+                    directory, hasAuditLog && Files.exists(directory.resolve("metrics-token")));
+        }
+    }
+
+    private static boolean hasAuditLog(Path auditDirectory) throws IOException {
+        if (!Files.isDirectory(auditDirectory) || !Files.isReadable(auditDirectory)) {
+            return Files.exists(auditDirectory); // opening the audit log reports why it cannot be used
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(auditDirectory, "audit-*")) {
+            return files.iterator().hasNext();
+        }
+    }
+}

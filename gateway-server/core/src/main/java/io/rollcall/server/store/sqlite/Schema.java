@@ -1,0 +1,123 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.store.Row;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * The database tables and their migrations. Each migration step runs in a transaction that also increments SQLite's
+ * {@code user_version}. Steps are only ever appended, never changed.
+ *
+ * <pre>
+ *   table        key                         content
+ *   registry     (one row)                   the registry id
+ *   namespace    name                        the namespace's numeric id, revision, bootstrap state and leader
+ *   node         namespace, node id          the node
+ *   ended        namespace, node id          how the node's latest sessions ended
+ *   step         namespace, revision         an entry of the namespace's change log
+ *   branch       namespace, first revision   a branch of the history (comparable to a PostgreSQL timeline)
+ *   audit_head   (one row)                   the sequence number and hash of the last audit line at the last commit
+ *   audit_lines  file, position              audit lines that the audit log file could lose if the machine crashes
+ * </pre>
+ *
+ * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
+ */
+final class Schema {
+    private static final List<String> FIRST = List.of(
+            "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",
+            """
+            CREATE TABLE namespace (
+              number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, body TEXT NOT NULL, checksum INTEGER NOT NULL
+            ) STRICT""",
+            """
+            CREATE TABLE node (
+              namespace INTEGER NOT NULL, id INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
+              PRIMARY KEY (namespace, id)
+            ) STRICT, WITHOUT ROWID""",
+            """
+            CREATE TABLE ended (
+              namespace INTEGER NOT NULL, id INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
+              PRIMARY KEY (namespace, id)
+            ) STRICT, WITHOUT ROWID""",
+            """
+            CREATE TABLE step (
+              namespace INTEGER NOT NULL, revision INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
+              PRIMARY KEY (namespace, revision)
+            ) STRICT, WITHOUT ROWID""");
+
+    private static final List<String> BRANCHES = List.of("""
+            CREATE TABLE branch (
+              namespace INTEGER NOT NULL, first INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
+              PRIMARY KEY (namespace, first)
+            ) STRICT, WITHOUT ROWID""");
+
+    private static final List<String> AUDIT_HEAD = List.of("""
+            CREATE TABLE audit_head (
+              one INTEGER PRIMARY KEY CHECK (one = 1), registry TEXT NOT NULL, head TEXT NOT NULL
+            ) STRICT""");
+
+    private static final List<String> AUDIT_LINES = List.of("""
+            CREATE TABLE audit_lines (
+              file INTEGER NOT NULL, position INTEGER NOT NULL, registry TEXT NOT NULL, text TEXT NOT NULL,
+              PRIMARY KEY (file, position)
+            ) STRICT, WITHOUT ROWID""");
+
+    /** The first schema version that has the table named {@code branch}. */
+    static final int WITH_BRANCHES = 2;
+
+    static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES);
+
+    private final List<List<String>> steps;
+
+    /**
+     * @param steps the migrations: element n holds the SQL statements that upgrade version n to n + 1. Version 0 is an
+     *     empty database.
+     */
+    Schema(List<List<String>> steps) {
+        this.steps = steps;
+    }
+
+    /** Returns the schema this program reads and writes. */
+    static Schema current() {
+        return new Schema(STEPS);
+    }
+
+    /**
+     * Upgrades the database to this schema's version.
+     *
+     * @return the version before the upgrade
+     * @throws IOException if the database was written by a newer gateway; the message explains what to do
+     */
+    int upgrade(Connection connection) throws SQLException, IOException {
+        int before = requireSupported(connection);
+        for (int version = before; version < steps.size(); version++) {
+            upgradeFrom(version, connection);
+        }
+        return before;
+    }
+
+    /**
+     * @return the database's schema version
+     * @throws IOException if the database was written by a newer gateway; the message explains what to do
+     */
+    int requireSupported(Connection connection) throws SQLException, IOException {
+        int version = Sqlite.queryInt(connection, "PRAGMA user_version");
+        if (version > steps.size()) {
+            throw new IOException("the store was written by a newer gateway (it has schema version " + version
+                    + ", but this gateway supports only up to version " + steps.size()
+                    + "); start the newer gateway, or restore a backup from before the upgrade");
+        }
+        return version;
+    }
+
+    private void upgradeFrom(int version, Connection connection) throws SQLException, IOException {
+        Sqlite.inTransaction(connection, statement -> {
+            for (String sql : steps.get(version)) {
+                statement.execute(sql);
+            }
+            statement.execute("PRAGMA user_version = " + (version + 1));
+        });
+    }
+}

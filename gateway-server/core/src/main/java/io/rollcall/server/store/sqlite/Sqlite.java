@@ -1,0 +1,187 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.config.OpenFiles;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+
+/** Opens SQLite connections and translates SQLite errors into messages for operators. */
+final class Sqlite {
+    private static final int BUSY_MILLIS = 5_000;
+    private static final int PRIMARY_CODE = 0xff;
+    private static final int SQLITE_READONLY = 8;
+    private static final int SQLITE_IOERR = 10;
+    private static final int SQLITE_CORRUPT = 11;
+    private static final int SQLITE_FULL = 13;
+    private static final int SQLITE_CANTOPEN = 14;
+    private static final int SQLITE_NOTADB = 26;
+
+    private Sqlite() {}
+
+    /**
+     * Opens a connection on which each commit is durable by the time the commit call returns. The caller must begin and
+     * commit transactions explicitly.
+     */
+    static Connection connect(DatabaseFile file) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setJournalMode(SQLiteConfig.JournalMode.WAL);
+        // Disable generated keys, because the driver would run an extra query after each INSERT to fetch them.
+        config.setGetGeneratedKeys(false);
+        config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
+        config.setBusyTimeout(BUSY_MILLIS);
+        return config.createConnection(file.url());
+    }
+
+    /**
+     * Opens a read-only connection. Neither using nor closing the connection modifies the database or its write-ahead
+     * log (WAL).
+     */
+    static Connection connectReadOnly(DatabaseFile file) throws SQLException {
+        return readOnly(file.url());
+    }
+
+    /** Like {@link #connectReadOnly}, but ignores the content of the WAL. */
+    static Connection connectReadOnlyWithoutWal(DatabaseFile file) throws SQLException {
+        return readOnly(file.urlWithoutWal());
+    }
+
+    private static Connection readOnly(String url) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(true);
+        config.setBusyTimeout(BUSY_MILLIS);
+        return config.createConnection(url);
+    }
+
+    /**
+     * Opens a connection without a WAL, so that the database remains a single file. No other process may be using the
+     * database.
+     */
+    static Connection connectWithoutWal(DatabaseFile file) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setJournalMode(SQLiteConfig.JournalMode.DELETE);
+        config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
+        return config.createConnection(file.url());
+    }
+
+    /**
+     * Switches a finished database to WAL mode before it gets its final name. The switch uses a rollback journal, which
+     * the read-only checks at startup could not roll back after a crash.
+     */
+    static void switchToWal(Connection connection) throws SQLException {
+        queryString(connection, "PRAGMA journal_mode = WAL");
+    }
+
+    /**
+     * Closes a connection after a failure. An error during the close is added to that failure as a suppressed
+     * exception.
+     */
+    static void close(Connection connection, Throwable failure) {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /**
+     * Runs statements in one transaction. BEGIN and COMMIT are issued explicitly, because the driver's own transaction
+     * handling would hold the database lock between transactions.
+     */
+    static void inTransaction(Connection connection, Work work) throws SQLException, IOException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN IMMEDIATE");
+            try {
+                work.run(statement);
+                statement.execute("COMMIT");
+            } catch (SQLException | IOException | RuntimeException e) {
+                rollBack(statement, e);
+                throw e;
+            }
+        }
+    }
+
+    /** The body of a transaction. */
+    interface Work {
+        void run(Statement statement) throws SQLException, IOException;
+    }
+
+    private static void rollBack(Statement statement, Exception failure) {
+        try {
+            statement.execute("ROLLBACK");
+        } catch (SQLException e) {
+            // After some errors SQLite rolls back automatically, and then reports that there is nothing to roll back.
+            failure.addSuppressed(e);
+        }
+    }
+
+    static int queryInt(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            return row.getInt(1);
+        }
+    }
+
+    /** @throws IOException if the database is corrupt or has no tables; the message explains what to do */
+    static void checkIntegrity(DatabaseFile file, Connection connection) throws SQLException, IOException {
+        String result = queryString(connection, "PRAGMA quick_check(1)");
+        if (!"ok".equals(result)) {
+            throw file.damaged(result);
+        }
+        if (queryInt(connection, "PRAGMA user_version") == 0) {
+            throw file.damaged("it has no Rollcall tables");
+        }
+    }
+
+    /** Like {@link #checkIntegrity}, but also requires a registry that was completely written, and so has an id. */
+    static void checkRegistry(DatabaseFile file, Connection connection) throws SQLException, IOException {
+        checkIntegrity(file, connection);
+        if (queryInt(connection, "SELECT count(*) FROM registry") == 0) {
+            throw file.damaged("it has no registry id, possibly because writing it was interrupted");
+        }
+    }
+
+    static String queryString(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            return row.getString(1);
+        }
+    }
+
+    /**
+     * @param file the database in use
+     * @return an exception whose message explains the error and what to do
+     */
+    static IOException failure(DatabaseFile file, SQLException e) {
+        if (OpenFiles.areExhausted()) {
+            return failure(file, "cannot be opened: " + OpenFiles.EXHAUSTED_MESSAGE + "; " + OpenFiles.REMEDY, e);
+        }
+        SQLiteErrorCode result = e instanceof SQLiteException sqlite ? sqlite.getResultCode() : null;
+        if (result == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
+            return file.damaged("it is truncated in the middle of a page", e);
+        }
+        if (String.valueOf(e.getMessage()).contains("no such table")) { // SQLite has no result code for this error
+            return file.damaged(String.valueOf(e.getMessage()), e);
+        }
+        int code = result == null ? 0 : result.code & PRIMARY_CODE;
+        return switch (code) {
+            case SQLITE_CORRUPT, SQLITE_NOTADB -> file.damaged(String.valueOf(e.getMessage()), e);
+            case SQLITE_FULL -> failure(file, "is on a full disk; make more disk space available", e);
+            case SQLITE_READONLY, SQLITE_CANTOPEN ->
+                failure(
+                        file,
+                        "cannot be opened for writing; give the gateway's user write access to the file and its directory",
+                        e);
+            case SQLITE_IOERR -> failure(file, "cannot be read or written; check the disk", e);
+            default -> failure(file, "cannot be used", e);
+        };
+    }
+
+    private static IOException failure(DatabaseFile file, String problem, SQLException e) {
+        return new IOException(file.path() + " " + problem + " (" + e.getMessage() + ")", e);
+    }
+}

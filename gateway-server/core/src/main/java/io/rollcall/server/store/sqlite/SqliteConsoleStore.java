@@ -1,0 +1,196 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.server.store.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the admin console's records, such as accounts, blocked certificates and quota overrides, in the SQLite
+ * database {@value #FILE}. The records include password hashes, so they are kept apart from the registry's database,
+ * whose backups may be shared with other people.
+ *
+ * <p>Each commit is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
+ */
+public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
+    /** The name of the database file in the gateway's data directory. */
+    static final String FILE = "console.db";
+
+    private static final Logger log = LoggerFactory.getLogger(SqliteConsoleStore.class);
+
+    private static final String RECOVERY_ADVICE =
+            "restore a copy of it. To start with a newly created administrator and no other accounts, with all"
+                    + " certificates unblocked and quotas at their configured values, create an empty file named "
+                    + FILE + DatabaseCreation.SUFFIX + " in the data directory";
+
+    private static final Schema SCHEMA = new Schema(List.of(List.of("""
+            CREATE TABLE record (
+              kind TEXT NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL, PRIMARY KEY (kind, key)
+            ) STRICT, WITHOUT ROWID""")));
+
+    private final DatabaseFile file;
+    private final Connection connection;
+
+    private SqliteConsoleStore(DatabaseFile file, Connection connection) {
+        this.file = file;
+        this.connection = connection;
+    }
+
+    /**
+     * Checks that the store has not been lost. Must be called before this start leaves other files in the directory.
+     *
+     * @param isExpected whether an earlier start has run the console in the directory
+     * @throws IOException if the store is expected but missing; the message explains what to do
+     */
+    public static void requireNotLost(Path directory, boolean isExpected) throws IOException {
+        DatabaseFile file = fileIn(directory);
+        new DatabaseCreation(file).requestUnlessLost(isExpected);
+        if (!file.exists() && DatabaseFile.in(directory).exists()) {
+            log.warn(
+                    "{} has a registry but no {}, so the console starts without earlier accounts, certificate blocks"
+                            + " and quota overrides; to keep them, stop the gateway and restore that file too",
+                    directory,
+                    FILE);
+        }
+    }
+
+    private static DatabaseFile fileIn(Path directory) throws IOException {
+        return new DatabaseFile(DatabaseFile.resolve(directory, FILE), RECOVERY_ADVICE);
+    }
+
+    /**
+     * Opens the store, or creates it if there is none.
+     *
+     * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
+     * @throws IOException if the store cannot be used, is damaged, or was written by a newer gateway; the message
+     *     explains what to do
+     */
+    public static SqliteConsoleStore open(Path directory) throws IOException {
+        SqliteLibrary.require();
+        DatabaseFile file = fileIn(directory);
+        try {
+            boolean isNew = new DatabaseCreation(file).createIfMissing(SCHEMA::upgrade);
+            file.createOwnerOnly();
+            if (!isNew) {
+                checkIntegrity(file);
+            }
+            Connection connection = Sqlite.connect(file);
+            try {
+                SCHEMA.upgrade(connection);
+                return new SqliteConsoleStore(file, connection);
+            } catch (SQLException | IOException | RuntimeException | Error e) {
+                Sqlite.close(connection, e);
+                throw e;
+            }
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    /** Checks the database's integrity and schema version without modifying it. */
+    private static void checkIntegrity(DatabaseFile file) throws SQLException, IOException {
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Sqlite.checkIntegrity(file, connection);
+            SCHEMA.requireSupported(connection);
+        }
+    }
+
+    /**
+     * Returns all records of a kind. The listener is never called, because no other gateway can change this database.
+     */
+    @Override
+    public synchronized Map<String, String> all(Kind kind, Listener listener) throws IOException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT key, json FROM record WHERE kind = ?")) {
+            query.setString(1, kind.name());
+            Map<String, String> records = new HashMap<>();
+            try (ResultSet row = query.executeQuery()) {
+                while (row.next()) {
+                    records.put(row.getString(1), row.getString(2));
+                }
+            }
+            return records;
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    @Override
+    public synchronized @Nullable String get(Kind kind, String key) throws IOException {
+        try (PreparedStatement query =
+                connection.prepareStatement("SELECT json FROM record WHERE kind = ? AND key = ?")) {
+            query.setString(1, kind.name());
+            query.setString(2, key);
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() ? row.getString(1) : null;
+            }
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    /** No record can change between the comparison and the write, because this object is the database's only writer. */
+    @Override
+    public synchronized boolean commit(List<Change> changes) throws IOException {
+        for (Change change : changes) {
+            if (!Objects.equals(change.expected(), get(change.kind(), change.key()))) {
+                return false;
+            }
+        }
+        try {
+            execute("BEGIN IMMEDIATE");
+            for (Change change : changes) {
+                if (change.isWrite()) {
+                    write(change);
+                }
+            }
+            execute("COMMIT");
+            return true;
+        } catch (SQLException e) {
+            try {
+                execute("ROLLBACK");
+            } catch (SQLException alreadyRolledBack) {
+                e.addSuppressed(alreadyRolledBack);
+            }
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    private void write(Change change) throws SQLException {
+        String kind = change.kind().name();
+        String json = change.replacement();
+        if (json == null) {
+            execute("DELETE FROM record WHERE kind = ? AND key = ?", kind, change.key());
+        } else {
+            execute("INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)", kind, change.key(), json);
+        }
+    }
+
+    private void execute(String sql, String... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setString(i + 1, values[i]);
+            }
+            statement.executeUpdate();
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+}

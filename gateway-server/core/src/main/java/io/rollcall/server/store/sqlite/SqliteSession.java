@@ -1,0 +1,266 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.AuditEnd;
+import io.rollcall.server.registry.Branches;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.store.ChangedNodes;
+import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.RetainedEntries;
+import io.rollcall.server.store.Row;
+import io.rollcall.server.store.Row.BranchBody;
+import io.rollcall.server.store.Row.LogEntryBody;
+import io.rollcall.server.store.Row.NamespaceBody;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to the store, with its prepared statements. The tables refer to namespaces by numeric ids, which this
+ * session caches. After an error, the session is discarded together with its cached state.
+ */
+final class SqliteSession implements AutoCloseable {
+    private final Connection connection;
+    private final Map<NamespaceName, Integer> numbers = new HashMap<>();
+    private final PreparedStatement putNamespace;
+    private final PreparedStatement putNode;
+    private final PreparedStatement dropNode;
+    private final PreparedStatement putEnded;
+    private final PreparedStatement addEntry;
+    private final PreparedStatement dropEntries;
+    private final PreparedStatement putBranch;
+    private final PreparedStatement dropBranches;
+    private final PreparedStatement sizesOfEntries;
+    private final Map<NamespaceName, RetainedEntries> retained = new HashMap<>();
+    private @Nullable AuditEndTable auditEnd;
+
+    /**
+     * @param connection a connection to a database of the current schema version. Closing this session closes the
+     *     connection.
+     */
+    SqliteSession(Connection connection) throws SQLException {
+        this.connection = connection;
+        putNamespace =
+                connection.prepareStatement("INSERT INTO namespace (number, name, body, checksum) VALUES (?, ?, ?, ?)"
+                        + " ON CONFLICT (number) DO UPDATE SET body = excluded.body, checksum = excluded.checksum");
+        putNode = connection.prepareStatement(
+                "INSERT OR REPLACE INTO node (namespace, id, body, checksum) VALUES (?, ?, ?, ?)");
+        dropNode = connection.prepareStatement("DELETE FROM node WHERE namespace = ? AND id = ?");
+        putEnded = connection.prepareStatement(
+                "INSERT OR REPLACE INTO ended (namespace, id, body, checksum) VALUES (?, ?, ?, ?)");
+        addEntry = connection.prepareStatement(
+                "INSERT INTO step (namespace, revision, body, checksum) VALUES (?, ?, ?, ?)");
+        dropEntries = connection.prepareStatement("DELETE FROM step WHERE namespace = ? AND revision <= ?");
+        putBranch = connection.prepareStatement(
+                "INSERT INTO branch (namespace, first, body, checksum) VALUES (?, ?, ?, ?)");
+        dropBranches = connection.prepareStatement("DELETE FROM branch WHERE namespace = ? AND first < ?");
+        sizesOfEntries = connection.prepareStatement(
+                "SELECT revision, octet_length(body) FROM step WHERE namespace = ? ORDER BY revision");
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT name, number FROM namespace")) {
+            while (row.next()) {
+                numbers.put(new NamespaceName(row.getString(1)), row.getInt(2));
+            }
+        }
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    void commit(List<NamespaceChanges> batch, AuditEnd end) throws SQLException, IOException {
+        Sqlite.inTransaction(connection, statement -> {
+            for (NamespaceChanges changes : batch) {
+                write(changes);
+            }
+            if (!end.equals(AuditEnd.NONE)) {
+                auditEnd().write(end);
+            }
+        });
+    }
+
+    /** Writes whole namespaces into an empty database. */
+    void fill(Map<NamespaceName, StoredNamespace> namespaces) throws SQLException, IOException {
+        Sqlite.inTransaction(connection, statement -> {
+            for (Map.Entry<NamespaceName, StoredNamespace> namespace : namespaces.entrySet()) {
+                fill(namespace.getKey(), namespace.getValue());
+            }
+        });
+    }
+
+    private void fill(NamespaceName namespace, StoredNamespace stored) throws SQLException, IOException {
+        NamespaceState state = stored.state();
+        String name = namespace.value();
+        int number = numbers.computeIfAbsent(namespace, unused -> numbers.size() + 1);
+        for (Node node : state.nodes().values()) {
+            put(putNode, Row.NODE, number, name, node.id().value(), node);
+        }
+        for (NodeId id : state.endedSessions().byNode().keySet()) {
+            put(putEnded, Row.ENDED, number, name, id.value(), ended(state, id));
+        }
+        for (LogEntry entry : stored.history()) {
+            put(addEntry, Row.LOG_ENTRY, number, name, entry.revision(), LogEntryBody.of(entry));
+        }
+        for (Branches.Branch branch : state.branches().oldestFirst()) {
+            put(putBranch, Row.BRANCH, number, name, branch.first(), new BranchBody(branch.number()));
+        }
+        putNamespace(number, name, NamespaceBody.of(state));
+    }
+
+    private static SessionEnd[] ended(NamespaceState state, NodeId id) {
+        return state.endedSessions().of(id).toArray(SessionEnd[]::new);
+    }
+
+    /**
+     * Deletes the audit lines that an earlier gateway process stored in the database. These copies are no longer
+     * needed, because the audit log file was fsynced at startup.
+     */
+    void deleteSyncedAuditLines(AuditEnd end) throws SQLException, IOException {
+        if (!end.equals(AuditEnd.NONE) && AuditEndTable.hasLines(connection)) {
+            commit(List.of(), end);
+        }
+    }
+
+    private AuditEndTable auditEnd() throws SQLException {
+        AuditEndTable prepared = auditEnd;
+        if (prepared == null) {
+            prepared = new AuditEndTable(connection);
+            auditEnd = prepared;
+        }
+        return prepared;
+    }
+
+    /** Checks that the store is writable, with a transaction that writes a page but changes no data. */
+    void probe() throws SQLException, IOException {
+        Sqlite.inTransaction(connection, statement -> statement.execute("UPDATE registry SET id = id"));
+    }
+
+    private void write(NamespaceChanges changes) throws SQLException, IOException {
+        NamespaceState after = changes.after();
+        String name = changes.namespace().value();
+        int number = numbers.computeIfAbsent(changes.namespace(), unused -> numbers.size() + 1);
+        List<LogEntry> entries = changes.entries();
+        for (Map.Entry<NodeId, Boolean> touched : ChangedNodes.of(entries).entrySet()) {
+            NodeId id = touched.getKey();
+            Optional<Node> node = after.node(id);
+            if (node.isPresent()) {
+                put(putNode, Row.NODE, number, name, id.value(), node.get());
+            } else {
+                run(dropNode, number, id.value());
+            }
+            if (touched.getValue()) {
+                put(putEnded, Row.ENDED, number, name, id.value(), ended(after, id));
+            }
+        }
+        RetainedEntries retention = retainedEntries(changes.namespace(), number);
+        Map<Long, Integer> sizes = new HashMap<>();
+        for (LogEntry entry : entries) {
+            sizes.put(
+                    entry.revision(),
+                    put(addEntry, Row.LOG_ENTRY, number, name, entry.revision(), LogEntryBody.of(entry)));
+        }
+        writeBranches(
+                number, name, after.branches().oldestFirst(), entries.get(0).revision());
+        run(dropEntries, number, retention.add(entries, entry -> sizes.getOrDefault(entry.revision(), 0)) - 1);
+        putNamespace(number, name, NamespaceBody.of(after));
+    }
+
+    /**
+     * If this batch starts a new branch of the history (comparable to a PostgreSQL timeline), writes a row for that
+     * branch and deletes the rows of branches that the namespace no longer retains.
+     */
+    private void writeBranches(int number, String name, List<Branches.Branch> branches, long firstOfBatch)
+            throws SQLException, IOException {
+        for (Branches.Branch branch : branches) {
+            if (branch.first() >= firstOfBatch) {
+                put(putBranch, Row.BRANCH, number, name, branch.first(), new BranchBody(branch.number()));
+                run(dropBranches, number, branches.get(0).first());
+            }
+        }
+    }
+
+    /**
+     * Migrates namespaces that were written before the schema recorded history branches. Each namespace gets a single
+     * branch that covers its whole history.
+     */
+    void assignInitialBranches(SecureRandom random) throws SQLException, IOException {
+        Sqlite.inTransaction(connection, statement -> {
+            for (Map.Entry<NamespaceName, Integer> namespace : numbers.entrySet()) {
+                put(
+                        putBranch,
+                        Row.BRANCH,
+                        namespace.getValue(),
+                        namespace.getKey().value(),
+                        1,
+                        new BranchBody(RegistryIds.newBranch(random)));
+            }
+        });
+    }
+
+    private void putNamespace(int number, String name, NamespaceBody body) throws SQLException, IOException {
+        String text = Row.NAMESPACE.write(body);
+        putNamespace.setInt(1, number);
+        putNamespace.setString(2, name);
+        putNamespace.setString(3, text);
+        putNamespace.setLong(4, Row.NAMESPACE.checksum(name, number, text));
+        putNamespace.executeUpdate();
+    }
+
+    /** Writes one row, and returns the length of its JSON body. */
+    private static <T> int put(PreparedStatement statement, Row<T> row, int number, String name, long key, T value)
+            throws SQLException, IOException {
+        String body = row.write(value);
+        statement.setInt(1, number);
+        statement.setLong(2, key);
+        statement.setString(3, body);
+        statement.setLong(4, row.checksum(name, key, body));
+        statement.executeUpdate();
+        return body.length();
+    }
+
+    /**
+     * Returns the object that tracks which of a namespace's change log entries are retained. This information is loaded
+     * from the database on first use and then cached. Caching is safe because only this session writes those entries.
+     */
+    private RetainedEntries retainedEntries(NamespaceName namespace, int number) throws SQLException {
+        RetainedEntries cached = retained.get(namespace);
+        if (cached == null) {
+            cached = new RetainedEntries();
+            sizesOfEntries.setInt(1, number);
+            try (ResultSet row = sizesOfEntries.executeQuery()) {
+                while (row.next()) {
+                    cached.addExisting(row.getLong(1), row.getInt(2));
+                }
+            }
+            retained.put(namespace, cached);
+        }
+        return cached;
+    }
+
+    private static void run(PreparedStatement statement, int number, long key) throws SQLException {
+        statement.setInt(1, number);
+        statement.setLong(2, key);
+        statement.executeUpdate();
+    }
+
+    /** Closes the connection, which makes SQLite checkpoint the write-ahead log if possible. */
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}

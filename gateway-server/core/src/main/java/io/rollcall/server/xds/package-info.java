@@ -1,7 +1,0 @@
-/**
- * The service provider interface for xDS support. The implementation is a separate jar, built from gateway-server/xds.
- */
-@NullMarked
-package io.rollcall.server.xds;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.rollcall.server.auth.trust;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.ops.alarm.Alarms;
+import java.time.Clock;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** Creates trust policies from files for tests. The files are not watched for changes. */
+public final class TestTrustPolicies {
+    private TestTrustPolicies() {}
+
+    /** Loads the policies of all configured namespaces. Every JWKS must be a local file. */
+    public static TrustPolicies of(IdentityConfig config, Clock clock) {
+        return of(config, clock, CertificateBlocklist.NONE);
+    }
+
+    static TrustPolicies of(IdentityConfig config, Clock clock, CertificateBlocklist blocks) {
+        TrustPolicies policies = new TrustPolicies(blocks);
+        TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
+            throw new AssertionError("loading keys from files must not start a thread");
+        }));
+        config.namespaces().forEach(namespace -> assertThat(loader.apply(config, namespace))
+                .isTrue());
+        return policies;
+    }
+
+    static TrustPolicyLoader loader(TrustPolicies policies, Clock clock, ScheduledExecutorService background) {
+        return new TrustPolicyLoader(
+                policies,
+                clock,
+                new Alarms(clock, alarmNamespace -> {}),
+                IdentityListener.NOOP,
+                background,
+                background);
+    }
+
+    static ClientTrustManager trust(IdentityConfig config, Clock clock) {
+        return new ClientTrustManager(of(config, clock), clock);
+    }
+}

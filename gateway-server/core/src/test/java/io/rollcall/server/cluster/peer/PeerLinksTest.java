@@ -1,0 +1,62 @@
+package io.rollcall.server.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.testing.TestTicker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Verifies that a peer gateway is reported as disconnected only after an established connection has closed. A refused
+ * connection attempt does not prove that the peer has exited, because a firewall can refuse connections too.
+ */
+class PeerLinksTest implements PeerLinks.Membership {
+    private static final PeerAddress CLOSED = new PeerAddress(new HostPort("127.0.0.1", 1), "b");
+
+    private final List<PeerAddress> broken = new CopyOnWriteArrayList<>();
+    private Set<PeerAddress> running = Set.of(CLOSED);
+
+    @Test
+    void aPeerThatWasNeverReached_isReportedAsUnresponsive_notAsDisconnected() {
+        TestTicker ticker = new TestTicker();
+        try (PeerLinks peers = new PeerLinks(
+                this,
+                to -> NettyChannelBuilder.forTarget(to.address().toString())
+                        .usePlaintext()
+                        .build(),
+                ticker::nanos)) {
+            for (int second = 0; second < 11; second++) {
+                peers.checkPeers();
+                assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).isEmpty();
+                ticker.advance(Duration.ofSeconds(1));
+            }
+            assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).containsExactly("127.0.0.1:1");
+            running = Set.of();
+            peers.checkPeers();
+            assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).isEmpty();
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    @Override
+    public Optional<PeerAddress> ownerOf(NamespaceName namespace) {
+        return running.stream().findFirst();
+    }
+
+    @Override
+    public Set<PeerAddress> others() {
+        return running;
+    }
+
+    @Override
+    public void onDisconnect(PeerAddress peer) {
+        broken.add(peer);
+    }
+}

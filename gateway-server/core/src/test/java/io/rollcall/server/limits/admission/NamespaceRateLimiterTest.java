@@ -1,0 +1,87 @@
+package io.rollcall.server.limits.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.RetryInfo;
+import io.github.bucket4j.TimeMeter;
+import io.grpc.protobuf.StatusProto;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.TestSettings;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.testing.TestTicker;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Tests a namespace's read and write rate limits with a fake clock. */
+class NamespaceRateLimiterTest {
+    private static final int WRITE_RATE = 10;
+    private static final int READ_RATE = 100;
+
+    private final TestTicker ticker = new TestTicker();
+    private final NamespaceRateLimiter rates = new NamespaceRateLimiter(
+            TestSettings.DEFAULTS.with(Setting.QUOTA_WRITE_RATE, WRITE_RATE).with(Setting.QUOTA_READ_RATE, READ_RATE),
+            new TimeMeter() {
+                @Override
+                public long currentTimeNanos() {
+                    return ticker.nanos();
+                }
+
+                @Override
+                public boolean isWallClockBased() {
+                    return false;
+                }
+            },
+            new Random(1));
+
+    private int countAdmitted(int attempts) {
+        int admitted = 0;
+        for (int i = 0; i < attempts; i++) {
+            try {
+                rates.admitWrite();
+                admitted++;
+            } catch (RefusedException e) {
+                assertThat(e.refusal()).isEqualTo(Refusal.RATE_EXCEEDED);
+            }
+        }
+        return admitted;
+    }
+
+    @Test
+    void aBurst_isAdmitted_thenTheRateApplies() {
+        assertThat(countAdmitted(1_000)).isEqualTo(WRITE_RATE * NamespaceRateLimiter.BURST_SECONDS);
+        ticker.advance(Duration.ofSeconds(1));
+        assertThat(countAdmitted(1_000)).isEqualTo(WRITE_RATE);
+        ticker.advance(Duration.ofHours(1));
+        assertThat(countAdmitted(1_000))
+                .as("unused tokens do not accumulate beyond the burst size")
+                .isEqualTo(WRITE_RATE * NamespaceRateLimiter.BURST_SECONDS);
+    }
+
+    @Test
+    void writesAndReads_haveSeparateBuckets() {
+        countAdmitted(1_000);
+        assertThatCode(rates::admitRead).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aRefusal_includesTheLimitAndARetryDelay() throws InvalidProtocolBufferException {
+        countAdmitted(WRITE_RATE * NamespaceRateLimiter.BURST_SECONDS);
+        RefusedException refused = catchThrowableOfType(RefusedException.class, rates::admitWrite);
+        assertThat(refused).hasMessageContaining("write rate limit of 10 per second");
+        RetryInfo retry = null;
+        for (Any detail : StatusProto.fromThrowable(RefusalStatus.of(refused)).getDetailsList()) {
+            retry = detail.is(RetryInfo.class) ? detail.unpack(RetryInfo.class) : retry;
+        }
+        assertThat(retry).isNotNull();
+        com.google.protobuf.Duration delay = retry.getRetryDelay();
+        assertThat(Duration.ofSeconds(delay.getSeconds(), delay.getNanos()))
+                .isBetween(Duration.ofMillis(90), Duration.ofMillis(1_200));
+    }
+}

@@ -1,0 +1,154 @@
+package io.rollcall.server.store.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.server.leader.LeaderConflict;
+import io.rollcall.server.leader.LeaderRegister;
+import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.store.Row;
+import io.rollcall.server.store.Row.LogEntryBody;
+import io.rollcall.server.store.Row.NamespaceBody;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Pins the on-disk format of existing deployments. If a test here fails after a change to a value class, that change
+ * altered the stored format. Either preserve the format (with a DTO or an annotation) or add a migration step to
+ * {@link Schema}.
+ */
+class StoredFormatTest {
+    private static final Instant AT = Instant.parse("2026-11-01T12:00:00.000000001Z");
+    private static final Session SESSION = new Session(NodeId.of(7), new Incarnation(-71, false));
+    private static final Node NODE = new Node(
+            SESSION,
+            new NodeDetails("10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000")),
+            NodeStatus.SUSPECTED,
+            AT,
+            2,
+            AT,
+            9);
+    private static final LeaderRegister LEADER =
+            new LeaderRegister(3, NodeId.of(7), SESSION, AT, new LeaderConflict(3, NodeId.of(8), NodeId.of(9), AT));
+    private static final SessionEnd ENDING = new SessionEnd(new Incarnation(5, true), SessionEnd.Reason.REPLACED);
+
+    private static final String SESSION_TEXT = "{\"node\":7,\"incarnation\":{\"number\":-71,\"implicit\":false}}";
+    private static final String NODE_TEXT = "{\"session\":" + SESSION_TEXT
+            + ",\"details\":{\"host\":\"10.0.0.7\",\"port\":5000,\"capabilities\":[\"raft\"],"
+            + "\"metadata\":{\"zone\":\"\\\"ä\\u0000\"}},\"status\":\"SUSPECTED\","
+            + "\"statusSince\":\"2026-11-01T12:00:00.000000001Z\",\"epoch\":2,"
+            + "\"joinedAt\":\"2026-11-01T12:00:00.000000001Z\",\"revision\":9}";
+    private static final String LEADER_TEXT = "{\"term\":3,\"elected\":7,\"leader\":" + SESSION_TEXT
+            + ",\"since\":\"2026-11-01T12:00:00.000000001Z\",\"conflict\":{\"term\":3,\"claimant\":8,\"reporter\":9,"
+            + "\"since\":\"2026-11-01T12:00:00.000000001Z\"}}";
+    private static final String ENDING_TEXT =
+            "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REPLACED\"}";
+
+    @Test
+    void aNode_roundTrips() throws IOException {
+        assertRoundTrip(Row.NODE, NODE, NODE_TEXT);
+    }
+
+    @Test
+    void aNamespace_roundTrips() throws IOException {
+        assertRoundTrip(
+                Row.NAMESPACE,
+                new NamespaceBody(9, 3, 1, new Bootstrap(2, SESSION, true), LEADER, 2),
+                "{\"revision\":9,\"nodes\":3,\"ended\":1,\"bootstrap\":{\"epoch\":2,\"founder\":" + SESSION_TEXT
+                        + ",\"confirmed\":true},\"leader\":" + LEADER_TEXT + ",\"branches\":2}");
+    }
+
+    @Test
+    void anEmptyNamespace_roundTrips() throws IOException {
+        assertRoundTrip(
+                Row.NAMESPACE,
+                new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false), LeaderRegister.empty(AT), null),
+                "{\"revision\":0,\"nodes\":0,\"ended\":0,\"bootstrap\":{\"epoch\":1,\"confirmed\":false},"
+                        + "\"leader\":{\"term\":0,\"since\":\"2026-11-01T12:00:00.000000001Z\"}}");
+    }
+
+    @Test
+    void aBranch_roundTrips() throws IOException {
+        assertRoundTrip(Row.BRANCH, new Row.BranchBody(-5), "{\"number\":-5}");
+    }
+
+    @Test
+    void endedSessions_roundTrip() throws IOException {
+        String text = Row.ENDED.write(new SessionEnd[] {ENDING});
+        assertThat(text).isEqualTo("[" + ENDING_TEXT + "]");
+        assertThat(Row.ENDED.read(
+                        "alpha", 7, text.getBytes(StandardCharsets.UTF_8), Row.ENDED.checksum("alpha", 7, text)))
+                .containsExactly(ENDING);
+    }
+
+    @Test
+    void eachKindOfLogEntry_roundTrips() throws IOException {
+        assertEntryRoundTrip(
+                new Change.NodeChanged(NODE, Optional.of(ENDING)),
+                "{\"epoch\":2,\"node\":" + NODE_TEXT + ",\"ended\":" + ENDING_TEXT + "}");
+        assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.empty()), "{\"epoch\":2,\"gone\":7}");
+        assertEntryRoundTrip(new Change.LeaderChanged(9, LEADER), "{\"epoch\":2,\"leader\":" + LEADER_TEXT + "}");
+        assertEntryRoundTrip(
+                new Change.BootstrapChanged(9, new Bootstrap(2, null, false)),
+                "{\"epoch\":2,\"bootstrap\":{\"epoch\":2,\"confirmed\":false}}");
+    }
+
+    @Test
+    void theChecksum_isStable() {
+        assertThat(Row.NODE.checksum("alpha", 7, "{}")).isEqualTo(509_063_627L);
+    }
+
+    @Test
+    void anUnknownComponent_isRefused() {
+        assertRefused("{\"epoch\":2,\"gone\":7,\"more\":1}");
+    }
+
+    @Test
+    void aMissingComponent_isRefused() {
+        assertRefused("{\"gone\":7}");
+    }
+
+    @Test
+    void anotherRowsBody_isRefused() throws IOException {
+        String body = Row.NODE.write(NODE);
+        long checksum = Row.NODE.checksum("alpha", 7, body);
+        assertThatThrownBy(() -> Row.NODE.read("alpha", 8, body.getBytes(StandardCharsets.UTF_8), checksum))
+                .hasMessageContaining("\"node\" row 8 of namespace alpha");
+        assertThatThrownBy(() -> Row.NODE.read("beta", 7, body.getBytes(StandardCharsets.UTF_8), checksum))
+                .hasMessageContaining("\"node\" row 7 of namespace beta");
+    }
+
+    private static void assertRefused(String body) {
+        long checksum = Row.LOG_ENTRY.checksum("alpha", 9, body);
+        assertThatThrownBy(() -> Row.LOG_ENTRY.read("alpha", 9, body.getBytes(StandardCharsets.UTF_8), checksum))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("\"step\" row 9 of namespace alpha cannot be read");
+    }
+
+    private static void assertEntryRoundTrip(Change change, String text) throws IOException {
+        LogEntry entry = new LogEntry(change, 2);
+        assertRoundTrip(Row.LOG_ENTRY, LogEntryBody.of(entry), text);
+        assertThat(LogEntryBody.of(entry).at(9, NodeMap.empty())).isEqualTo(entry);
+    }
+
+    private static <T> void assertRoundTrip(Row<T> row, T value, String text) throws IOException {
+        assertThat(row.write(value)).isEqualTo(text);
+        assertThat(row.read("alpha", 7, text.getBytes(StandardCharsets.UTF_8), row.checksum("alpha", 7, text)))
+                .isEqualTo(value);
+    }
+}
