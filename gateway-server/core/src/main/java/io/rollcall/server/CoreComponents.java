@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.rollcall.adminui.ConsoleStore;
 import io.rollcall.server.audit.Audit;
@@ -9,7 +10,6 @@ import io.rollcall.server.config.OpenFiles;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Version;
 import io.rollcall.server.console.ConsoleChanges;
-import io.rollcall.server.liveness.Ticker;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import io.rollcall.server.ops.health.ServingState;
@@ -67,7 +67,7 @@ final class CoreComponents {
         Optional<AuditEnd> storedAuditEnd =
                 config.isEmbedded() ? Optional.of(SqliteStore.auditEnd(path)) : Optional.empty();
         audit = closer.register(
-                Audit.open(path, config.settings(), clock, ticker::nanos, Version.current(), alarms, storedAuditEnd));
+                Audit.open(path, config.settings(), clock, ticker::read, Version.current(), alarms, storedAuditEnd));
         audit.onEvent(changes::reported);
         cluster = config.isShared()
                 ? Optional.of(closer.register(

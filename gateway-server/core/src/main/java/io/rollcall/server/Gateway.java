@@ -153,8 +153,7 @@ public final class Gateway implements AutoCloseable {
                 .start(() -> CompletableFuture.allOf(
                         eventLoops().map(EventLoops::whenCaughtUp).toArray(CompletableFuture<?>[]::new)));
         closer.register(reloader).start();
-        ConnectionSweeper credentials =
-                new ConnectionSweeper(identity.connections, core.threads.sweeps, core.ticker::nanos);
+        ConnectionSweeper credentials = new ConnectionSweeper(identity.connections, core.threads.sweeps, core.ticker);
         identity.policies.onChange(credentials::sweepSoon);
         var unused = core.threads.sweeps.scheduleWithFixedDelay(credentials::sweep, 1, 1, TimeUnit.SECONDS);
         periodicTasks().forEach(core.threads::repeat);

@@ -1,6 +1,6 @@
 package io.rollcall.server;
 
-import io.rollcall.server.liveness.Ticker;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.ops.watchdog.Watchdog;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
@@ -31,7 +31,7 @@ record GatewayDependencies(
 
     static GatewayDependencies defaults() {
         return new GatewayDependencies(
-                Clock.systemUTC(), System::nanoTime, UnaryOperator.identity(), List.of(), Watchdog.DEFAULT_LIMIT);
+                Clock.systemUTC(), Ticker.systemTicker(), UnaryOperator.identity(), List.of(), Watchdog.DEFAULT_LIMIT);
     }
 
     GatewayDependencies withStoreDecorator(UnaryOperator<RegistryStore> decorator) {

@@ -47,8 +47,7 @@ final class HttpSdPort {
                 config.balancersOf("sd"),
                 config.get(Setting.TLS_CERTIFICATE),
                 config.get(Setting.TLS_KEY),
-                new HttpsClientAuthenticator(
-                        identity.trust, identity.authenticator, core.audit.access(), core.ticker::nanos),
+                new HttpsClientAuthenticator(identity.trust, identity.authenticator, core.audit.access(), core.ticker),
                 service,
                 console.threads)));
     }

@@ -74,10 +74,7 @@ final class NodePort {
             Optional<Peers> peers,
             Closer closer) {
         sockets = closer.register(SocketTracker.forNodes(
-                config.get(Setting.MAX_CONNECTIONS),
-                config.balancersOf("node"),
-                core.audit.access(),
-                core.ticker::nanos));
+                config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), core.audit.access(), core.ticker));
         heartbeats = new HeartbeatService(
                 parts.registry,
                 parts.leases,
@@ -101,10 +98,10 @@ final class NodePort {
                 xds,
                 core.audit,
                 core.alarms));
-        memory = new DirectMemoryAlarm(core.alarms, core.ticker::nanos);
+        memory = new DirectMemoryAlarm(core.alarms, core.ticker);
         admission = new AdmissionInterceptor(
-                traffic, identity.quotas, core.ticker::nanos, core.random, config.get(Setting.MAX_HEADER_SIZE));
-        refusals = new RefusalThrottle(NodePort::tenant, core.ticker::nanos, core.threads.timers);
+                traffic, identity.quotas, core.ticker, core.random, config.get(Setting.MAX_HEADER_SIZE));
+        refusals = new RefusalThrottle(NodePort::tenant, core.ticker, core.threads.timers);
         List<ServerInterceptor> outermostFirst = List.of(
                 new RefusalInterceptor(
                         core.random, refusals, core.audit.refusals().and(memory), sockets.replyBudget()),
@@ -112,7 +109,7 @@ final class NodePort {
                 new AccessInterceptor(permissions),
                 admission);
         List<ServerStreamTracer.Factory> tracers =
-                List.of(metrics.newCallMetrics(services, core.ticker::nanos), new InboundBuffering(), memory);
+                List.of(metrics.newCallMetrics(services, core.ticker), new InboundBuffering(), memory);
         endpoint = new GrpcEndpoint(
                 config.settings(),
                 DRAIN_TIMEOUT,
@@ -148,11 +145,10 @@ final class NodePort {
                         parts.lostBranches,
                         core.threads.lists,
                         core.clock,
-                        core.ticker::nanos),
+                        core.ticker),
                 new LeaderService(parts.registry, parts.leases, parts.claims, core.clock),
                 heartbeats,
-                new WatchService(
-                        parts.registry, parts.feed, parts.lostBranches, parts.leases, core.clock, core.ticker::nanos),
+                new WatchService(parts.registry, parts.feed, parts.lostBranches, parts.leases, core.clock, core.ticker),
                 new HealthService(parts.registry, core.serving::isServing, acceptsWrites, core.clock));
     }
 

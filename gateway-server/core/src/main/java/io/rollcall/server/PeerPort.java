@@ -63,7 +63,7 @@ final class PeerPort {
         this.closer = closer;
         PeerInterceptor gateways =
                 new PeerInterceptor(peers.trust, cluster.store.gateways()::isRunning, core.audit.refusals());
-        SocketTracker sockets = closer.register(SocketTracker.forPeers(core.audit.access(), core.ticker::nanos));
+        SocketTracker sockets = closer.register(SocketTracker.forPeers(core.audit.access(), core.ticker));
         eventLoops = sockets.eventLoops();
         // The PeerInterceptor audits the refusals of gateways. The refusal of a forwarded call is not throttled or
         // audited here, because the forwarding gateway does both when it returns the error to the original caller.

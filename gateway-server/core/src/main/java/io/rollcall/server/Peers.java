@@ -45,10 +45,10 @@ final class Peers implements Reloadable {
         alarms = core.alarms;
         trust = new PeerTrust(config, core.clock);
         tls = new PeerTls(config, trust, core.clock);
-        links = new PeerLinks(cluster, to -> tls.connect(to.address(), to.id()), core.ticker::nanos);
+        links = new PeerLinks(cluster, to -> tls.connect(to.address(), to.id()), core.ticker);
         noOwnerRetry = NoOwnerRetry.of(
                 config.get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN),
-                core.ticker::nanos,
+                core.ticker,
                 core.threads.timers,
                 core.threads.lists);
         files = new WatchedFiles(watch, core.reports, Subject.of(AlarmType.PEERS), () -> INVALID_FILES_ALARM, () -> {

@@ -43,7 +43,7 @@ final class RegistryComponents {
         feed = new Feed(
                 namespace -> identity.quotas.of(namespace).get(Setting.QUOTA_WATCHERS),
                 core.threads.watchers,
-                core.ticker::nanos);
+                core.ticker);
         duplicates = new DuplicateNodeDetector(core.alarms, config.get(Setting.HEARTBEAT_INTERVAL), core.ticker);
         lastHour = new LastHour(config.get(Setting.HISTORY_MEMORY), core.clock);
         List<RegistryListener> listeners = new ArrayList<>(
@@ -51,12 +51,12 @@ final class RegistryComponents {
         listeners.addAll(dependencies.extraListeners());
         RegistryStore store = dependencies.storeDecorator().apply(store(config, core, closer));
         registry = closer.register(Registry.open(
-                store, core.audit.changes(), identity.policies.served(), listeners, core.clock, core.ticker::nanos));
+                store, core.audit.changes(), identity.policies.served(), listeners, core.clock, core.ticker));
         if (core.cluster.isPresent()) {
             core.cluster.get().join(registry);
         }
         identity.policies.onServed(registry::serve, registry::unserve);
-        lostBranches = new LostBranchDetector(core.alarms, core.ticker::nanos);
+        lostBranches = new LostBranchDetector(core.alarms, core.ticker);
         sweeper = new LeaseSweeper(registry, leases, config.settings(), core.ticker, core.clock);
     }
 
@@ -68,7 +68,7 @@ final class RegistryComponents {
                 namespace -> identity.quotas.of(namespace).get(Setting.QUOTA_BUFFERED_BYTES),
                 core.threads.timers,
                 core.clock,
-                core.ticker::nanos);
+                core.ticker);
     }
 
     private static RegistryStore store(GatewayConfig config, CoreComponents core, Closer closer) throws IOException {

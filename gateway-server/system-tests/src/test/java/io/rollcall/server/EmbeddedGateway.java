@@ -1,11 +1,11 @@
 package io.rollcall.server;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.config.Arguments;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.liveness.LeaseSweeper;
-import io.rollcall.server.liveness.Ticker;
 import io.rollcall.server.ops.logging.LogLevel;
 import io.rollcall.server.ops.reload.SimulatedHangUp;
 import io.rollcall.server.registry.RegistryStore;

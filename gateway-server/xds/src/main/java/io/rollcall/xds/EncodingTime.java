@@ -1,6 +1,6 @@
 package io.rollcall.xds;
 
-import java.util.function.LongSupplier;
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.util.function.Supplier;
 
 /**
@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * class is thread-safe.
  */
 final class EncodingTime {
-    private final LongSupplier clock;
+    private final Ticker ticker;
     /**
      * The sum of the end times of finished encodings, minus the sum of the start times of all encodings. {@link #nanos}
      * uses the current time as the end time of each encoding that is still in progress.
@@ -17,9 +17,8 @@ final class EncodingTime {
 
     private int inProgress;
 
-    /** @param clock the monotonic clock, in nanoseconds */
-    EncodingTime(LongSupplier clock) {
-        this.clock = clock;
+    EncodingTime(Ticker ticker) {
+        this.ticker = ticker;
     }
 
     <T> T measure(Supplier<T> encoding) {
@@ -32,12 +31,12 @@ final class EncodingTime {
     }
 
     private synchronized void add(int sign) {
-        sum += sign * clock.getAsLong();
+        sum += sign * ticker.read();
         inProgress -= sign;
     }
 
     /** Returns the total encoding time so far, in nanoseconds. */
     synchronized long nanos() {
-        return sum + inProgress * clock.getAsLong();
+        return sum + inProgress * ticker.read();
     }
 }

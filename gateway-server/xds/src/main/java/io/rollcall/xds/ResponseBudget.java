@@ -1,5 +1,6 @@
 package io.rollcall.xds;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +32,7 @@ final class ResponseBudget<S> {
     private final LongSupplier maxBytes;
     private final Consumer<S> wake;
     private final ScheduledExecutorService timers;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
     // All mutable fields are guarded by this object's monitor.
     private final Map<S, Long> inFlight = new HashMap<>();
@@ -46,13 +47,12 @@ final class ResponseBudget<S> {
     /**
      * @param maxBytes supplies the size of the budget; streams must wait while at least this many bytes are in flight
      * @param wake notifies a stream that it should try again; must not block
-     * @param nanos the monotonic clock in nanoseconds
      */
-    ResponseBudget(LongSupplier maxBytes, Consumer<S> wake, ScheduledExecutorService timers, LongSupplier nanos) {
+    ResponseBudget(LongSupplier maxBytes, Consumer<S> wake, ScheduledExecutorService timers, Ticker ticker) {
         this.maxBytes = maxBytes;
         this.wake = wake;
         this.timers = timers;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /**
@@ -80,7 +80,7 @@ final class ResponseBudget<S> {
     synchronized void reserve(S stream, long size) {
         inFlight.merge(stream, size, Long::sum);
         inFlightBytes += size;
-        lastProgressNanos = nanos.getAsLong();
+        lastProgressNanos = ticker.read();
     }
 
     /** Removes a closed stream, and stops counting its responses against the budget. */
@@ -100,7 +100,7 @@ final class ResponseBudget<S> {
                 return;
             }
             inFlightBytes -= size;
-            lastProgressNanos = nanos.getAsLong();
+            lastProgressNanos = ticker.read();
             toWake = hasCapacity() ? List.copyOf(waiting) : List.of();
         }
         toWake.forEach(wake);
@@ -124,7 +124,7 @@ final class ResponseBudget<S> {
             if (waiting.isEmpty()) {
                 return;
             }
-            long remainingNanos = lastProgressNanos + STALL_TIMEOUT.toNanos() - nanos.getAsLong();
+            long remainingNanos = lastProgressNanos + STALL_TIMEOUT.toNanos() - ticker.read();
             if (remainingNanos > 0) {
                 scheduleStallCheck(remainingNanos);
                 return;

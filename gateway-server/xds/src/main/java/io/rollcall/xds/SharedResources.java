@@ -1,5 +1,6 @@
 package io.rollcall.xds;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ final class SharedResources {
 
     private final BooleanSupplier hasClients;
     private final ScheduledExecutorService timers;
-    private final LongSupplier clock;
+    private final Ticker ticker;
     private final EncodingTime encodingTime;
 
     // All mutable fields are guarded by this object's monitor.
@@ -46,13 +46,12 @@ final class SharedResources {
     /**
      * @param hasClients returns whether the namespace has any xDS clients
      * @param timers a scheduler whose tasks must not block
-     * @param clock the monotonic clock, in nanoseconds
      */
-    SharedResources(BooleanSupplier hasClients, ScheduledExecutorService timers, LongSupplier clock) {
+    SharedResources(BooleanSupplier hasClients, ScheduledExecutorService timers, Ticker ticker) {
         this.hasClients = hasClients;
         this.timers = timers;
-        this.clock = clock;
-        this.encodingTime = new EncodingTime(clock);
+        this.ticker = ticker;
+        this.encodingTime = new EncodingTime(ticker);
     }
 
     /**
@@ -76,7 +75,7 @@ final class SharedResources {
         }
         Resources refreshed = new Resources(latest, encodingTime);
         current = refreshed;
-        refreshedAt = clock.getAsLong();
+        refreshedAt = ticker.read();
         encodingNanosAtRefresh = encodingTime.nanos();
         return refreshed;
     }
@@ -86,7 +85,7 @@ final class SharedResources {
         long interval = Math.min(
                 Math.max(ENCODING_TIME_MULTIPLIER * encodingNanos, MIN_REFRESH_INTERVAL.toNanos()),
                 MAX_REFRESH_INTERVAL.toNanos());
-        return refreshedAt + interval - clock.getAsLong();
+        return refreshedAt + interval - ticker.read();
     }
 
     private void scheduleRefresh(long delayNanos, Runnable onRefreshDue) {

@@ -28,8 +28,8 @@ final class XdsNamespace {
                 () -> context.maxBufferedBytes().applyAsLong(name) / 2,
                 AdsStream::wake,
                 context.timers(),
-                context.nanos());
-        this.resources = new SharedResources(() -> !streams.isEmpty(), context.timers(), context.nanos());
+                context.ticker());
+        this.resources = new SharedResources(() -> !streams.isEmpty(), context.timers(), context.ticker());
     }
 
     /**

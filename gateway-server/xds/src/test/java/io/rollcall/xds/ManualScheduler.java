@@ -1,35 +1,35 @@
 package io.rollcall.xds;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * A scheduler that starts no tasks on its own. Calling {@link #run} runs the tasks that are due, on the calling thread.
  */
 final class ManualScheduler extends ScheduledThreadPoolExecutor {
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final List<Task> tasks = new ArrayList<>();
 
     private record Task(Runnable task, long due) {}
 
-    ManualScheduler(LongSupplier nanos) {
+    ManualScheduler(Ticker ticker) {
         super(0);
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        tasks.add(new Task(task, nanos.getAsLong() + unit.toNanos(delay)));
+        tasks.add(new Task(task, ticker.read() + unit.toNanos(delay)));
         return null; // No caller uses the future.
     }
 
     void run() {
         List<Task> due = tasks.stream()
-                .filter(scheduled -> scheduled.due() <= nanos.getAsLong())
+                .filter(scheduled -> scheduled.due() <= ticker.read())
                 .toList();
         tasks.removeAll(due);
         due.forEach(scheduled -> scheduled.task().run());

@@ -1,5 +1,6 @@
 package io.rollcall.server.auth;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.time.Duration;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,15 +26,15 @@ public final class ConnectionSweeper {
 
     private final Connections connections;
     private final Executor thread;
-    private final LongSupplier nanoTime;
+    private final Ticker ticker;
     private final AtomicBoolean isSweepDue = new AtomicBoolean();
     private final Set<NamespaceName> inProgress = new HashSet<>();
 
     /** @param thread a single thread that runs tasks in the order of their submission */
-    public ConnectionSweeper(Connections connections, Executor thread, LongSupplier nanoTime) {
+    public ConnectionSweeper(Connections connections, Executor thread, Ticker ticker) {
         this.connections = connections;
         this.thread = thread;
-        this.nanoTime = nanoTime;
+        this.ticker = ticker;
     }
 
     /** Schedules a {@link #sweep}, unless one is already waiting to start. Any thread may call this method. */
@@ -68,10 +68,10 @@ public final class ConnectionSweeper {
     }
 
     private void runTurn(NamespaceName namespace, Iterator<Connection> remaining) {
-        long start = nanoTime.getAsLong();
+        long start = ticker.read();
         while (remaining.hasNext()) {
             check(remaining.next());
-            if (remaining.hasNext() && nanoTime.getAsLong() - start >= TURN_NANOS) {
+            if (remaining.hasNext() && ticker.read() - start >= TURN_NANOS) {
                 scheduleTurn(namespace, remaining);
                 return;
             }

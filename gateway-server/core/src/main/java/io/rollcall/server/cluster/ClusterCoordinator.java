@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
 import io.rollcall.adminui.ConsoleStore;
@@ -12,7 +13,6 @@ import io.rollcall.server.config.EtcdEndpoint;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Version;
-import io.rollcall.server.liveness.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.Reloadable;
@@ -132,7 +132,7 @@ public final class ClusterCoordinator implements PeerLinks.Membership, Reloadabl
                         config.get(Setting.CLUSTER_LEASE_TTL),
                         config.get(Setting.CLUSTER_GRACE).orElse(config.get(Setting.HEARTBEAT_INTERVAL))),
                 random,
-                EtcdStore.TimeSource.real(ticker::nanos),
+                EtcdStore.TimeSource.real(ticker),
                 requestExecutor);
         EtcdConsoleStore consoleStore = new EtcdConsoleStore(etcd, prefix);
         closeOnShutdown.accept(consoleStore);

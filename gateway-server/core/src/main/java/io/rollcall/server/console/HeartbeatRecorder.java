@@ -2,8 +2,8 @@ package io.rollcall.server.console;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleReports.Heartbeats;
-import io.rollcall.server.liveness.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -85,7 +85,7 @@ public final class HeartbeatRecorder {
         this.recordings = Caffeine.newBuilder()
                 .maximumSize(MAX_NODES)
                 .expireAfterAccess(RETENTION)
-                .ticker(ticker::nanos)
+                .ticker(ticker)
                 .build();
     }
 
@@ -109,7 +109,7 @@ public final class HeartbeatRecorder {
         if (session != null) {
             leases.timeSinceHeartbeat(watched.namespace(), session)
                     .ifPresent(elapsed -> recording.add(
-                            ticker.nanos() - elapsed.toNanos(), clock.instant().minus(elapsed)));
+                            ticker.read() - elapsed.toNanos(), clock.instant().minus(elapsed)));
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.rollcall.server.error;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  */
 public final class NoOwnerRetry {
     /** A policy that never retries, for a standalone gateway, which owns all of its namespaces. */
-    public static final NoOwnerRetry NONE = new NoOwnerRetry(Duration.ZERO, System::nanoTime, (attempt, delay) -> {});
+    public static final NoOwnerRetry NONE =
+            new NoOwnerRetry(Duration.ZERO, Ticker.systemTicker(), (attempt, delay) -> {});
 
     private static final Duration MIN_DELAY = Duration.ofMillis(50);
 
@@ -27,7 +28,7 @@ public final class NoOwnerRetry {
     private static final Duration DELAY_PER_WAITER = Duration.ofNanos(100_000);
 
     private final Duration timeout;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Scheduler scheduler;
     private final AtomicInteger waiting = new AtomicInteger();
 
@@ -37,28 +38,26 @@ public final class NoOwnerRetry {
         void run(Runnable attempt, Duration delay);
     }
 
-    NoOwnerRetry(Duration timeout, LongSupplier nanos, Scheduler scheduler) {
+    NoOwnerRetry(Duration timeout, Ticker ticker, Scheduler scheduler) {
         this.timeout = timeout;
-        this.nanos = nanos;
+        this.ticker = ticker;
         this.scheduler = scheduler;
     }
 
     /**
      * @param timeout the maximum time from the first attempt to the last
-     * @param nanos the monotonic clock
      * @param timer schedules the retries. Its tasks never block, because they only hand the retries to {@code workers}.
      * @param workers runs the retries
      */
-    public static NoOwnerRetry of(
-            Duration timeout, LongSupplier nanos, ScheduledExecutorService timer, Executor workers) {
-        return new NoOwnerRetry(timeout, nanos, (attempt, delay) -> {
+    public static NoOwnerRetry of(Duration timeout, Ticker ticker, ScheduledExecutorService timer, Executor workers) {
+        return new NoOwnerRetry(timeout, ticker, (attempt, delay) -> {
             var unused = timer.schedule(() -> workers.execute(attempt), delay.toNanos(), TimeUnit.NANOSECONDS);
         });
     }
 
     /** Returns the retry deadline, in nanoseconds on the monotonic clock, for a call that starts now. */
     public long deadline() {
-        return nanos.getAsLong() + timeout.toNanos();
+        return ticker.read() + timeout.toNanos();
     }
 
     /**
@@ -70,7 +69,7 @@ public final class NoOwnerRetry {
      */
     public boolean scheduleRetry(Throwable failure, long deadline, Runnable attempt) {
         Duration delay = MIN_DELAY.plus(DELAY_PER_WAITER.multipliedBy(waiting.get()));
-        if (!isNotOwner(failure) || nanos.getAsLong() + delay.toNanos() - deadline > 0) {
+        if (!isNotOwner(failure) || ticker.read() + delay.toNanos() - deadline > 0) {
             return false;
         }
         waiting.incrementAndGet();

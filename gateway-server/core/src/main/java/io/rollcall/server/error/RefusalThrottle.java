@@ -1,5 +1,6 @@
 package io.rollcall.server.error;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -11,7 +12,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Limits how fast refusals are sent to each tenant. After a burst of {@value #BURST}, further refusals are delayed so
@@ -54,7 +54,7 @@ public final class RefusalThrottle {
     private static final int MAX_DELAYED = 20_000;
 
     private final Function<Attributes, Object> tenant;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Scheduler delayScheduler;
     private final Map<Object, LeakyBucket> buckets = new ConcurrentHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -68,24 +68,22 @@ public final class RefusalThrottle {
     /**
      * @param tenant maps a connection to a key that identifies the connection's tenant. The number of distinct keys
      *     must be small, because the state for a key is never removed
-     * @param nanos the monotonic clock
      * @param scheduler sends the delayed refusals; the caller is responsible for shutting it down
      */
-    public RefusalThrottle(
-            Function<Attributes, Object> tenant, LongSupplier nanos, ScheduledExecutorService scheduler) {
-        this(tenant, nanos, (task, after) -> {
+    public RefusalThrottle(Function<Attributes, Object> tenant, Ticker ticker, ScheduledExecutorService scheduler) {
+        this(tenant, ticker, (task, after) -> {
             var unused = scheduler.schedule(task, after, TimeUnit.NANOSECONDS);
         });
     }
 
     /** Returns a throttle that never delays a refusal, for use where refusals are already throttled elsewhere. */
     public static RefusalThrottle none() {
-        return new RefusalThrottle(connection -> "", System::nanoTime, (task, after) -> task.run());
+        return new RefusalThrottle(connection -> "", Ticker.systemTicker(), (task, after) -> task.run());
     }
 
-    RefusalThrottle(Function<Attributes, Object> tenant, LongSupplier nanos, Scheduler delayScheduler) {
+    RefusalThrottle(Function<Attributes, Object> tenant, Ticker ticker, Scheduler delayScheduler) {
         this.tenant = tenant;
-        this.nanos = nanos;
+        this.ticker = ticker;
         this.delayScheduler = delayScheduler;
     }
 
@@ -125,7 +123,7 @@ public final class RefusalThrottle {
      *     returns for the tenant's connections.
      */
     public void throttle(Object tenantKey, Runnable action) {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         long wait =
                 buckets.computeIfAbsent(tenantKey, key -> new LeakyBucket(now)).reserve(now);
         Deadline deadline = Context.current().getDeadline();

@@ -1,5 +1,6 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
@@ -83,7 +84,7 @@ public final class DuplicateNodeDetector implements RegistryListener {
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         TrackedNodes nodes = namespaces.computeIfAbsent(namespace, name -> new TrackedNodes());
-        long now = ticker.nanos();
+        long now = ticker.read();
         synchronized (nodes) {
             for (LogEntry entry : entries) {
                 if (entry.change() instanceof Change.NodeChanged changed) {
@@ -102,7 +103,7 @@ public final class DuplicateNodeDetector implements RegistryListener {
             synchronized (nodes) {
                 DuplicateEvidence evidence = nodes.get(node);
                 if (evidence != null) {
-                    evidence.recordStaleHeartbeat(ticker.nanos());
+                    evidence.recordStaleHeartbeat(ticker.read());
                 }
             }
         }
@@ -114,7 +115,7 @@ public final class DuplicateNodeDetector implements RegistryListener {
     }
 
     private void check(NamespaceName namespace, TrackedNodes nodes) {
-        long now = ticker.nanos();
+        long now = ticker.read();
         Map<Integer, String> duplicates = new TreeMap<>();
         synchronized (nodes) {
             nodes.values().removeIf(evidence -> evidence.isExpired(now, window));

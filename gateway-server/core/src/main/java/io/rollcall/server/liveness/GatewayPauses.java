@@ -1,5 +1,6 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ final class GatewayPauses {
         this.ticker = ticker;
         this.period = period.toNanos();
         this.retention = retention.toNanos();
-        this.log = new Log(ticker.nanos(), List.of());
+        this.log = new Log(ticker.read(), List.of());
     }
 
     /** An interval during which the gateway was not running. Both times are nanoseconds on the monotonic clock. */
@@ -51,12 +52,12 @@ final class GatewayPauses {
     private record Log(long lastTick, List<Pause> pauses) {}
 
     long now() {
-        return ticker.nanos();
+        return ticker.read();
     }
 
     /** Records that the gateway is running. Must be called once per period, by a single thread. */
     void tick() {
-        long now = ticker.nanos();
+        long now = ticker.read();
         Log before = log;
         List<Pause> pauses = before.pauses();
         boolean wasPaused = isLate(before, now);
@@ -73,7 +74,7 @@ final class GatewayPauses {
 
     /** Returns the nanoseconds elapsed since the given time, excluding pauses. The result is never negative. */
     long since(long then) {
-        return since(log, then, ticker.nanos());
+        return since(log, then, ticker.read());
     }
 
     /** Returns the number of pauses that are currently remembered. */

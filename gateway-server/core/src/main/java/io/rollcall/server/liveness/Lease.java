@@ -1,5 +1,6 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.Session;
 import java.util.ArrayDeque;

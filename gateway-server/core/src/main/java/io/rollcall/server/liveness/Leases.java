@@ -1,5 +1,6 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -63,7 +64,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
      */
     @Override
     public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
-        long now = ticker.nanos();
+        long now = ticker.read();
         Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
         long extendedStart = now + ownership.credit().toNanos();
         state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
@@ -83,7 +84,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
             return; // this gateway does not own the namespace, or no longer serves it
         }
         Map<NodeId, Lease> leases = owned.byNode();
-        long now = ticker.nanos();
+        long now = ticker.read();
         for (LogEntry entry : entries) {
             Change change = entry.change();
             if (change instanceof Change.NodeChanged changed) {
@@ -117,7 +118,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
         NamespaceLeases leases = namespaces.get(namespace);
         return leases == null
                 ? CompletableFuture.failedFuture(NamespaceRegistry.notOwner())
-                : leases.renewAsync(leases.find(node, incarnationNumber), ticker.nanos());
+                : leases.renewAsync(leases.find(node, incarnationNumber), ticker.read());
     }
 
     /** Returns the leases of a namespace, or null if this gateway is not its owner. */
@@ -137,7 +138,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
 
     /** Returns the current {@link Ticker} time. */
     public long now() {
-        return ticker.nanos();
+        return ticker.read();
     }
 
     @Override
@@ -145,7 +146,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
         return Optional.ofNullable(namespaces.get(namespace))
                 .map(owned -> owned.byNode().get(session.node()))
                 .filter(lease -> lease.session().equals(session))
-                .map(lease -> Duration.ofNanos(lease.heartbeatAge(ticker.nanos())));
+                .map(lease -> Duration.ofNanos(lease.heartbeatAge(ticker.read())));
     }
 
     @Override
@@ -153,7 +154,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
         NamespaceLeases owned = namespaces.get(namespace);
         Lease lease = owned == null ? null : owned.byNode().get(node.id());
         if (lease != null && lease.session().equals(node.session())) {
-            return now.minusNanos(lease.heartbeatAge(ticker.nanos()));
+            return now.minusNanos(lease.heartbeatAge(ticker.read()));
         }
         Optional<Duration> remoteAge = owned == null ? remoteAges.heartbeatAge(namespace, node.id()) : Optional.empty();
         if (remoteAge.isPresent() && node.isLive()) {
@@ -168,7 +169,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
      * milliseconds for 10,000 nodes.
      */
     public int heartbeatAgeP99Millis(NamespaceName namespace) {
-        long now = ticker.nanos();
+        long now = ticker.read();
         long[] ages = StreamSupport.stream(all(namespace).spliterator(), false)
                 .filter(lease -> !lease.hasEnded())
                 .mapToLong(lease -> lease.heartbeatAge(now))

@@ -1,5 +1,6 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Ownership;
@@ -51,7 +52,7 @@ public record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, Ti
     }
 
     private CompletableFuture<Boolean> acknowledgeIfOwner() {
-        return ownership.covers(ticker.nanos())
+        return ownership.covers(ticker.read())
                 ? CompletableFuture.completedFuture(true)
                 : CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.peer.HeartbeatAgesReply;
 import io.rollcall.peer.NamespaceHeartbeatAges;
 import io.rollcall.server.namespace.NamespaceName;
@@ -35,7 +36,7 @@ public final class RemoteHeartbeatAges {
 
     /** Stores the heartbeat ages that a peer gateway reported for the namespaces that it owns. */
     public void update(HeartbeatAgesReply reply) {
-        long now = ticker.nanos();
+        long now = ticker.read();
         for (NamespaceHeartbeatAges ages : reply.getNamespacesList()) {
             Map<Integer, Integer> secondsByNode = new HashMap<>();
             for (int i = 0; i < Math.min(ages.getNodeIdsCount(), ages.getSecondsCount()); i++) {
@@ -51,7 +52,7 @@ public final class RemoteHeartbeatAges {
      */
     Optional<Duration> heartbeatAge(NamespaceName namespace, NodeId node) {
         Report report = namespaces.get(namespace);
-        long age = report == null ? 0 : ticker.nanos() - report.receivedAt();
+        long age = report == null ? 0 : ticker.read() - report.receivedAt();
         return report == null || age > MAX_REPORT_AGE.toNanos()
                 ? Optional.empty()
                 : Optional.ofNullable(report.secondsByNode().get(node.value()))

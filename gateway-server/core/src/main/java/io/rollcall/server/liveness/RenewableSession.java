@@ -1,5 +1,7 @@
 package io.rollcall.server.liveness;
 
+import com.github.benmanes.caffeine.cache.Ticker;
+
 /**
  * A node session that a heartbeat stream keeps alive. The session's lease is held by the gateway that owns the
  * namespace, which may be this gateway or another one. Thread-safe.

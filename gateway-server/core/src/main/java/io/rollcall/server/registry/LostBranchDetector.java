@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm;
@@ -7,7 +8,6 @@ import io.rollcall.server.ops.alarm.Alarms;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 /**
  * Raises an alarm when a client presents a revision that is not in this registry's history, which suggests that the
@@ -20,13 +20,12 @@ public final class LostBranchDetector {
     private static final Duration ALARM_DURATION = Duration.ofHours(1);
 
     private final Alarms alarms;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Map<NamespaceName, Long> lastDetectedNanos = new ConcurrentHashMap<>();
 
-    /** @param nanos the monotonic clock */
-    public LostBranchDetector(Alarms alarms, LongSupplier nanos) {
+    public LostBranchDetector(Alarms alarms, Ticker ticker) {
         this.alarms = alarms;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /**
@@ -47,7 +46,7 @@ public final class LostBranchDetector {
         // Raise the alarm only if the client's revision is recent. The registry keeps branch numbers only for recent
         // revisions, so failing to find an old revision's branch does not mean that the store was rolled back.
         if (revision >= state.revision() - RegistryStore.RETAINED_ENTRIES
-                && lastDetectedNanos.put(namespace, nanos.getAsLong()) == null) {
+                && lastDetectedNanos.put(namespace, ticker.read()) == null) {
             alarms.raise(
                     subject(namespace),
                     caller + " presented revision " + revision + ", which is not in this registry's history",
@@ -64,7 +63,7 @@ public final class LostBranchDetector {
      * called periodically.
      */
     public void expire() {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         lastDetectedNanos.forEach((namespace, detectedAt) -> {
             if (now - detectedAt > ALARM_DURATION.toNanos() && lastDetectedNanos.remove(namespace, detectedAt)) {
                 alarms.clear(subject(namespace));

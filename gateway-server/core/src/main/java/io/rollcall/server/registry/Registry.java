@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
@@ -16,7 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 /**
  * The registries of all namespaces, which share one store and one writer. Thread-safe.
@@ -51,16 +51,16 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open(RegistryStore, AuditSink, Collection, List, Clock, LongSupplier)}, but without an audit log.
+     * Like {@link #open(RegistryStore, AuditSink, Collection, List, Clock, Ticker)}, but without an audit log.
      */
     public static Registry open(
             RegistryStore store,
             Collection<NamespaceName> names,
             List<RegistryListener> listeners,
             Clock clock,
-            LongSupplier nanos)
+            Ticker ticker)
             throws IOException {
-        return open(store, AuditSink.NONE, names, listeners, clock, nanos);
+        return open(store, AuditSink.NONE, names, listeners, clock, ticker);
     }
 
     /**
@@ -70,7 +70,6 @@ public final class Registry implements AutoCloseable {
      * @param store the store, which the caller must close after closing the registry
      * @param audit logs each change before it is committed
      * @param clock the wall clock, for displayed times
-     * @param nanos the monotonic clock
      * @throws IOException if the store cannot be read
      */
     public static Registry open(
@@ -79,9 +78,9 @@ public final class Registry implements AutoCloseable {
             Collection<NamespaceName> names,
             List<RegistryListener> listeners,
             Clock clock,
-            LongSupplier nanos)
+            Ticker ticker)
             throws IOException {
-        Registry registry = prepare(store, audit, names, listeners, clock, nanos);
+        Registry registry = prepare(store, audit, names, listeners, clock, ticker);
         registry.writer.start();
         return registry;
     }
@@ -93,10 +92,10 @@ public final class Registry implements AutoCloseable {
             Collection<NamespaceName> names,
             List<RegistryListener> listeners,
             Clock clock,
-            LongSupplier nanos)
+            Ticker ticker)
             throws IOException {
         Map<NamespaceName, StoredNamespace> stored = store.load();
-        RegistryWriter writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, nanos));
+        RegistryWriter writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, ticker));
         Registry registry = new Registry(store, writer, listeners, clock);
         stored.forEach((name, namespace) -> registry.addNamespace(name, namespace.state()));
         store.follow(registry.new StoreFollower());

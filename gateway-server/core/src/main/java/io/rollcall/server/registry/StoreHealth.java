@@ -1,10 +1,10 @@
 package io.rollcall.server.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,17 +22,16 @@ public final class StoreHealth {
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Clock clock;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private volatile @Nullable Failure failure;
     private volatile @Nullable Long attemptStartNanos;
 
     /**
      * @param clock the wall clock, used only to display when a failure began
-     * @param nanos the monotonic clock
      */
-    StoreHealth(Clock clock, LongSupplier nanos) {
+    StoreHealth(Clock clock, Ticker ticker) {
         this.clock = clock;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /**
@@ -45,7 +44,7 @@ public final class StoreHealth {
     /** Returns whether the last write attempt succeeded and no attempt is currently stalled. */
     public boolean isWritable() {
         Long since = attemptStartNanos;
-        return failure == null && (since == null || nanos.getAsLong() - since < STALLED_NANOS);
+        return failure == null && (since == null || ticker.read() - since < STALLED_NANOS);
     }
 
     /** Returns the ongoing failure, or empty if there is none. */
@@ -54,7 +53,7 @@ public final class StoreHealth {
     }
 
     void attemptStarted() {
-        attemptStartNanos = nanos.getAsLong();
+        attemptStartNanos = ticker.read();
     }
 
     void succeeded() {

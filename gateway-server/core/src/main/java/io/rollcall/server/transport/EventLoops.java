@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
@@ -52,7 +53,7 @@ public final class EventLoops implements AutoCloseable {
             }
         };
         for (EventExecutor loop : workers) {
-            loops.add(new Worker((EventLoop) loop, new HandshakeQueue(afterNextPoll(loop), System::nanoTime)));
+            loops.add(new Worker((EventLoop) loop, new HandshakeQueue(afterNextPoll(loop), Ticker.systemTicker())));
         }
     }
 

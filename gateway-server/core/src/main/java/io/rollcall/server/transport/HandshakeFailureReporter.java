@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.handler.codec.haproxy.HAProxyProtocolException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -89,12 +89,12 @@ final class HandshakeFailureReporter {
 
     /**
      * @param prefix the text that precedes the description of each failure, to identify the port
-     * @param nanos the monotonic clock in nanoseconds, used to rate-limit logging
+     * @param ticker the monotonic clock, used to rate-limit logging
      */
-    HandshakeFailureReporter(String prefix, IdentityListener listener, LongSupplier nanos) {
+    HandshakeFailureReporter(String prefix, IdentityListener listener, Ticker ticker) {
         this.prefix = prefix;
         this.listener = listener;
-        this.log = new HandshakeLog(nanos);
+        this.log = new HandshakeLog(ticker);
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.rollcall.server.transport;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.PresentedCertificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +20,7 @@ final class HandshakeLog {
     private static final Logger log = LoggerFactory.getLogger(HandshakeLog.class);
     private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Map<Reason, Window> windows = new ConcurrentHashMap<>();
 
     private static final class Window {
@@ -29,8 +29,8 @@ final class HandshakeLog {
         private long suppressed;
     }
 
-    HandshakeLog(LongSupplier nanos) {
-        this.nanos = nanos;
+    HandshakeLog(Ticker ticker) {
+        this.ticker = ticker;
     }
 
     /** @param debugOnly whether to log the failure at debug level only */
@@ -42,7 +42,7 @@ final class HandshakeLog {
         Window window = windows.computeIfAbsent(failure.reason(), reason -> new Window());
         long suppressed;
         synchronized (window) {
-            long now = nanos.getAsLong();
+            long now = ticker.read();
             if (window.hasLogged && now - window.lastLoggedNanos < WINDOW_NANOS) {
                 window.suppressed++;
                 return;

@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.net.Network;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 /**
  * Schedules the TLS handshakes of one event loop, so that a burst of new connections delays neither established
@@ -42,7 +42,7 @@ final class HandshakeQueue {
     static final int MAX_UNCONGESTED = 16;
 
     private final Executor afterNextPoll;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
     /** The networks that have waiting steps or open handshakes. */
     private final Map<Network, Steps> byClient = new HashMap<>();
@@ -83,11 +83,10 @@ final class HandshakeQueue {
 
     /**
      * @param afterNextPoll runs a task on the event loop, after the loop has next handled its sockets' input
-     * @param nanos the monotonic clock in nanoseconds
      */
-    HandshakeQueue(Executor afterNextPoll, LongSupplier nanos) {
+    HandshakeQueue(Executor afterNextPoll, Ticker ticker) {
         this.afterNextPoll = afterNextPoll;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /** Adds the first step of a handshake. Once that step has begun, the caller must call {@link #release} once. */
@@ -137,7 +136,7 @@ final class HandshakeQueue {
     private void scheduleSlice() {
         if (!isScheduled && !turns.isEmpty()) {
             isScheduled = true;
-            scheduledAt = nanos.getAsLong();
+            scheduledAt = ticker.read();
             afterNextPoll.execute(this::runSlice);
         }
     }
@@ -147,12 +146,12 @@ final class HandshakeQueue {
      * that keeps the loop busy with calls would leave almost no time for the handshakes of other tenants.
      */
     private void runSlice() {
-        long start = nanos.getAsLong();
+        long start = ticker.read();
         long slice = Math.min(start - scheduledAt, MAX_SLICE_NANOS);
         try {
             do {
                 runTurn();
-            } while (!turns.isEmpty() && nanos.getAsLong() - start < slice);
+            } while (!turns.isEmpty() && ticker.read() - start < slice);
         } finally {
             isScheduled = false;
             scheduleSlice();
@@ -161,12 +160,12 @@ final class HandshakeQueue {
 
     private void runTurn() {
         Steps steps = turns.iterator().next();
-        long start = nanos.getAsLong();
+        long start = ticker.read();
         try {
             do {
                 size--;
                 steps.next().run();
-            } while (steps.hasNext() && nanos.getAsLong() - start < TURN_NANOS);
+            } while (steps.hasNext() && ticker.read() - start < TURN_NANOS);
         } finally {
             turns.remove(steps);
             update(steps);

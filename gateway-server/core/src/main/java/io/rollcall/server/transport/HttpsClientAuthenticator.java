@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ClientCertificates;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
@@ -8,7 +9,6 @@ import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +25,13 @@ public final class HttpsClientAuthenticator implements ClientCertificates<Connec
 
     /**
      * @param listener the listener for failed handshakes
-     * @param nanos the monotonic clock in nanoseconds, used to rate-limit logging
+     * @param ticker the monotonic clock, used to rate-limit logging
      */
     public HttpsClientAuthenticator(
-            ClientTrustManager trust, Authenticator authenticator, IdentityListener listener, LongSupplier nanos) {
+            ClientTrustManager trust, Authenticator authenticator, IdentityListener listener, Ticker ticker) {
         this.trust = trust;
         this.authenticator = authenticator;
-        this.failures = new HandshakeFailureReporter("", listener, nanos);
+        this.failures = new HandshakeFailureReporter("", listener, ticker);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.KnownLength;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,11 +80,11 @@ public final class SocketTracker implements AutoCloseable {
      * @param maxConnections the maximum number of open connections, including those still in the handshake
      * @param loadBalancers the networks of load balancers, whose connections must begin with a PROXY protocol header
      * @param listener the listener for connections over the limit and for failed handshakes
-     * @param nanos the monotonic clock in nanoseconds, used to rate-limit logging
+     * @param ticker the monotonic clock, used to rate-limit logging
      */
     public static SocketTracker forNodes(
-            int maxConnections, List<Network> loadBalancers, IdentityListener listener, LongSupplier nanos) {
-        HandshakeFailureReporter failures = new HandshakeFailureReporter("", listener, nanos);
+            int maxConnections, List<Network> loadBalancers, IdentityListener listener, Ticker ticker) {
+        HandshakeFailureReporter failures = new HandshakeFailureReporter("", listener, ticker);
         return new SocketTracker(
                 "node port", maxConnections, loadBalancers, listener, failures, new EventLoops("gateway"));
     }
@@ -93,8 +93,8 @@ public final class SocketTracker implements AutoCloseable {
      * Creates the tracker of the peer port. That port has its own threads, so that a gateway that is busy with nodes
      * does not appear hung to the other gateways. The parameters are those of {@link #forNodes}.
      */
-    public static SocketTracker forPeers(IdentityListener listener, LongSupplier nanos) {
-        HandshakeFailureReporter failures = new HandshakeFailureReporter("peer port: ", listener, nanos);
+    public static SocketTracker forPeers(IdentityListener listener, Ticker ticker) {
+        HandshakeFailureReporter failures = new HandshakeFailureReporter("peer port: ", listener, ticker);
         return new SocketTracker(
                 "peer port", MAX_PEER_CONNECTIONS, List.of(), listener, failures, new EventLoops("gateway-peer"));
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.watch;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -32,7 +32,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private final ToIntFunction<NamespaceName> maxWatchers;
     private final long idleNanos;
     private final Executor pool;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
     /**
      * Creates a feed that retains the latest {@link RegistryStore#RETAINED_ENTRIES} changes of each namespace, up to
@@ -40,10 +40,15 @@ public final class Feed implements RegistryListener, AutoCloseable {
      *
      * @param maxWatchers returns the maximum number of watchers for a namespace
      * @param pool the executor that sends messages; it must accept tasks until the registry is closed
-     * @param nanos the monotonic clock
      */
-    public Feed(ToIntFunction<NamespaceName> maxWatchers, Executor pool, LongSupplier nanos) {
-        this(RegistryStore.RETAINED_ENTRIES, RegistryStore.RETAINED_BYTES, maxWatchers, PROGRESS_INTERVAL, pool, nanos);
+    public Feed(ToIntFunction<NamespaceName> maxWatchers, Executor pool, Ticker ticker) {
+        this(
+                RegistryStore.RETAINED_ENTRIES,
+                RegistryStore.RETAINED_BYTES,
+                maxWatchers,
+                PROGRESS_INTERVAL,
+                pool,
+                ticker);
     }
 
     public Feed(
@@ -52,13 +57,13 @@ public final class Feed implements RegistryListener, AutoCloseable {
             ToIntFunction<NamespaceName> maxWatchers,
             Duration idle,
             Executor pool,
-            LongSupplier nanos) {
+            Ticker ticker) {
         this.maxEntries = maxEntries;
         this.maxBytes = maxBytes;
         this.maxWatchers = maxWatchers;
         this.idleNanos = idle.toNanos();
         this.pool = pool;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     @Override
@@ -99,7 +104,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     /** Sends a progress notification to idle watchers. Should be called every few seconds. */
     public void notifyProgress() {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         histories.values().forEach(history -> history.watchers()
                 .forEach(watcher -> watcher.notifyProgress(now, idleNanos)));
     }
@@ -119,7 +124,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     /** Adds a watcher. Nothing is sent until the caller invokes {@link Watcher#wake} on the returned subscription. */
     public Subscription subscribe(NamespaceName namespace, ResumePoint from, WatchSink sink) {
-        Subscription subscription = new Subscription(of(namespace), from, sink, nanos);
+        Subscription subscription = new Subscription(of(namespace), from, sink, ticker);
         subscription.start();
         return subscription;
     }

@@ -1,12 +1,12 @@
 package io.rollcall.server.watch;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ public final class Subscription extends Watcher {
 
     private final History history;
     private final WatchSink sink;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
     /** The last revision sent to the watcher, or -1 until its snapshot is complete. */
     private long cursor;
@@ -33,12 +33,12 @@ public final class Subscription extends Watcher {
     private volatile long lastSent;
     private volatile boolean awaitsReady;
 
-    Subscription(History history, ResumePoint from, WatchSink sink, LongSupplier nanos) {
+    Subscription(History history, ResumePoint from, WatchSink sink, Ticker ticker) {
         super(history);
         this.history = history;
         this.sink = sink;
-        this.nanos = nanos;
-        this.lastSent = nanos.getAsLong();
+        this.ticker = ticker;
+        this.lastSent = ticker.read();
         this.cursor = from.after().orElse(-1);
         this.resyncReason = from.resyncReason().orElse(null);
         this.isProgressDue = from.after().isPresent(); // a resumed watch gets a message even if nothing has changed
@@ -74,7 +74,7 @@ public final class Subscription extends Watcher {
             return false;
         }
         isProgressDue = false;
-        lastSent = nanos.getAsLong();
+        lastSent = ticker.read();
         return true;
     }
 

@@ -27,7 +27,7 @@ abstract class AuditTrailFixture {
 
     final TestClock clock = new TestClock(LogDirectory.NOON);
     final TestTicker ticker = new TestTicker();
-    final AuditRateLimiter limiter = new AuditRateLimiter(clock, ticker::nanos);
+    final AuditRateLimiter limiter = new AuditRateLimiter(clock, ticker::read);
     LogDirectory directory;
     AuditTrail trail;
 

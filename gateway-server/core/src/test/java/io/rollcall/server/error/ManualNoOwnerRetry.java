@@ -1,24 +1,24 @@
 package io.rollcall.server.error;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /** Provides a {@link NoOwnerRetry} that has no background threads. Retries run only when the test triggers them. */
 public final class ManualNoOwnerRetry {
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final List<ScheduledRetry> scheduled = new ArrayList<>();
     private final NoOwnerRetry retry;
 
     private record ScheduledRetry(Runnable attempt, long due) {}
 
-    public ManualNoOwnerRetry(Duration timeout, LongSupplier nanos) {
-        this.nanos = nanos;
+    public ManualNoOwnerRetry(Duration timeout, Ticker ticker) {
+        this.ticker = ticker;
         this.retry = new NoOwnerRetry(
                 timeout,
-                nanos,
-                (attempt, delay) -> scheduled.add(new ScheduledRetry(attempt, nanos.getAsLong() + delay.toNanos())));
+                ticker,
+                (attempt, delay) -> scheduled.add(new ScheduledRetry(attempt, ticker.read() + delay.toNanos())));
     }
 
     public NoOwnerRetry retry() {
@@ -26,7 +26,7 @@ public final class ManualNoOwnerRetry {
     }
 
     public void runDueRetries() {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         List<ScheduledRetry> due =
                 scheduled.stream().filter(entry -> now - entry.due() >= 0).toList();
         scheduled.removeAll(due);

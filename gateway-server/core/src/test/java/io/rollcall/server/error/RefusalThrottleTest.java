@@ -27,7 +27,7 @@ class RefusalThrottleTest {
     private final List<Long> delaysMillis = new ArrayList<>();
     private final RefusalThrottle throttle = new RefusalThrottle(
             connection -> String.valueOf(connection.get(TENANT)),
-            ticker::nanos,
+            ticker,
             (task, after) -> delaysMillis.add(TimeUnit.NANOSECONDS.toMillis(after)));
     private int sent;
 
@@ -110,7 +110,7 @@ class RefusalThrottleTest {
 
     @Test
     void duringShutdown_refusalsAreSentImmediately() {
-        RefusalThrottle closing = new RefusalThrottle(connection -> "", ticker::nanos, (task, after) -> {
+        RefusalThrottle closing = new RefusalThrottle(connection -> "", ticker, (task, after) -> {
             throw new RejectedExecutionException();
         });
         for (int i = 0; i < RefusalThrottle.BURST + 10; i++) {

@@ -35,7 +35,7 @@ class LeaseRulesTest {
     private static final Session NODE_1 = new Session(NodeId.of(1), new Incarnation(11, false));
 
     private final TestTicker ticker = new TestTicker();
-    private Lease lease = new Lease(NODE_1, ticker.nanos());
+    private Lease lease = new Lease(NODE_1, ticker.read());
     /** The number of clock reads after which a heartbeat is injected, or 0 to inject none. */
     private int readsUntilHeartbeat;
 
@@ -50,7 +50,7 @@ class LeaseRulesTest {
         assertThat(rules.isNearlyOverdue(lease)).isFalse();
         ticker.advance(Duration.ofNanos(1));
         assertThat(rules.isNearlyOverdue(lease)).isTrue();
-        lease.end(ticker.nanos());
+        lease.end(ticker.read());
         assertThat(rules.isNearlyOverdue(lease)).isFalse();
     }
 
@@ -69,7 +69,7 @@ class LeaseRulesTest {
                         if (isSealed) {
                             lease.sealIf(renewedAt -> true);
                         }
-                        boolean canSkip = rules.canSkip(lease, ticker.nanos());
+                        boolean canSkip = rules.canSkip(lease, ticker.read());
                         skippable += canSkip ? 1 : 0;
                         boolean isNearlyOverdue = rules.isNearlyOverdue(lease);
                         assertThat(canSkip
@@ -93,17 +93,17 @@ class LeaseRulesTest {
      * failed node, the lease expired that long ago.
      */
     private Lease agedLease(NodeStatus status, int ageSeconds, boolean isBroken) {
-        Lease aged = new Lease(NODE_1, ticker.nanos());
+        Lease aged = new Lease(NODE_1, ticker.read());
         if (status == NodeStatus.SUSPECTED) {
             aged.suspectIf(renewedAt -> true);
             aged.setSuspected(true);
             ticker.advance(Duration.ofSeconds(1));
-            aged.renew(ticker.nanos());
+            aged.renew(ticker.read());
         } else if (status == NodeStatus.FAILED) {
-            aged.end(ticker.nanos());
+            aged.end(ticker.read());
         }
         if (isBroken) {
-            aged.recordBrokenStream(aged.lastRenewal(), ticker.nanos());
+            aged.recordBrokenStream(aged.lastRenewal(), ticker.read());
         }
         ticker.advance(Duration.ofSeconds(ageSeconds));
         return aged;
@@ -113,7 +113,7 @@ class LeaseRulesTest {
     void t1_aSuspectedNodeThatRenews_recovers_unlessItMissesHeartbeatsAgain() {
         assertThat(lease.suspectIf(renewedAt -> true)).isTrue();
         ticker.advance(Duration.ofSeconds(30));
-        lease.renew(ticker.nanos());
+        lease.renew(ticker.read());
         ticker.advance(Duration.ofSeconds(25));
         assertThat(evaluate(NodeStatus.SUSPECTED)).contains(Kind.RECOVER);
         ticker.advance(Duration.ofNanos(1));
@@ -128,7 +128,7 @@ class LeaseRulesTest {
     @Test
     void t1_aHeartbeatRacingWithTheBrokenStreamCheck_preventsOrClearsTheSuspicion() {
         assertNoHeartbeatIsLost(() -> {
-            lease.recordBrokenStream(lease.lastRenewal(), ticker.nanos());
+            lease.recordBrokenStream(lease.lastRenewal(), ticker.read());
             ticker.advance(Duration.ofSeconds(3));
         });
     }
@@ -140,7 +140,7 @@ class LeaseRulesTest {
      */
     private void assertNoHeartbeatIsLost(Runnable causeSuspicion) {
         for (int clockRead = 1; ; clockRead++) {
-            lease = new Lease(NODE_1, ticker.nanos());
+            lease = new Lease(NODE_1, ticker.read());
             causeSuspicion.run();
             readsUntilHeartbeat = clockRead;
             Optional<Kind> verdict = evaluate(NodeStatus.ACTIVE);
@@ -156,7 +156,7 @@ class LeaseRulesTest {
     }
 
     private long nanos() {
-        long now = ticker.nanos();
+        long now = ticker.read();
         if (readsUntilHeartbeat > 0 && --readsUntilHeartbeat == 0) {
             lease.renew(now);
         }

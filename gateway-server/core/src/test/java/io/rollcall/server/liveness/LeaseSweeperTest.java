@@ -153,7 +153,7 @@ class LeaseSweeperTest {
         assertThat(second.join()).isTrue();
         assertThat(leases.find(ALPHA).find(NODE_1, 11).lastRenewal())
                 .as("the time of the second heartbeat")
-                .isEqualTo(ticker.nanos() & ~3);
+                .isEqualTo(ticker.read() & ~3);
         assertThat(status()).isEqualTo("suspected");
         store.setFailing(false);
         await().until(() -> registry.storeHealth().isWritable());
@@ -390,7 +390,7 @@ class LeaseSweeperTest {
     private void breakStream() {
         ticker.advance(Duration.ofMillis(1));
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
-        long now = ticker.nanos();
+        long now = ticker.read();
         assertThat(lease.renew(now)).isEqualTo(Lease.RenewResult.RENEWED);
         lease.recordBrokenStream(now, now);
     }

@@ -50,7 +50,7 @@ class LeasesTest {
     void t4_afterARestart_everyLeaseHasItsFullTimeout() {
         Lease lease = lease(NODE_1, 11);
         assertThat(lease.isRunning()).isTrue();
-        assertThat(lease.heartbeatAge(ticker.nanos())).isZero();
+        assertThat(lease.heartbeatAge(ticker.read())).isZero();
         assertThat(renew(NODE_1, 11)).isCompletedWithValue(true);
     }
 
@@ -188,7 +188,7 @@ class LeasesTest {
     void t1_leases_areExtendedOnPromotion() {
         leases.promoted(ALPHA, alpha.state(), new TestOwnership(Duration.ofSeconds(35)));
         ticker.advance(Duration.ofSeconds(40));
-        assertThat(lease(NODE_1, 11).heartbeatAge(ticker.nanos())).isEqualTo(SECONDS.toNanos(5));
+        assertThat(lease(NODE_1, 11).heartbeatAge(ticker.read())).isEqualTo(SECONDS.toNanos(5));
     }
 
     @Test
@@ -205,7 +205,7 @@ class LeasesTest {
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining("does not currently own the namespace");
-        assertThat(leases.find(ALPHA).tryRenew(lease(NODE_1, 11), ticker.nanos()))
+        assertThat(leases.find(ALPHA).tryRenew(lease(NODE_1, 11), ticker.read()))
                 .isFalse();
     }
 

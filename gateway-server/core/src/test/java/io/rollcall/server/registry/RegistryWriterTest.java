@@ -124,7 +124,7 @@ class RegistryWriterTest {
     @Test
     void d3_aCommitThatStallsForOneSecond_makesTheStoreUnwritable() throws Exception {
         TestTicker ticker = new TestTicker();
-        StoreHealth health = new StoreHealth(Clock.systemUTC(), ticker::nanos);
+        StoreHealth health = new StoreHealth(Clock.systemUTC(), ticker);
         health.attemptStarted();
         assertThat(health.isWritable()).isTrue();
         ticker.advance(Duration.ofSeconds(1).minusNanos(1));
@@ -138,7 +138,7 @@ class RegistryWriterTest {
     @Test
     void d3_whileACommitHangs_theStoreIsReportedUnwritable() throws Exception {
         TestTicker ticker = new TestTicker();
-        try (Registry registry = Registry.open(store, List.of(ALPHA), List.of(), Clock.systemUTC(), ticker::nanos)) {
+        try (Registry registry = Registry.open(store, List.of(ALPHA), List.of(), Clock.systemUTC(), ticker)) {
             store.holdNextCommit();
             CompletableFuture<?> reply = registry.of(ALPHA).submit(Registrations.command(1, 11));
             store.awaitHeldCommit();

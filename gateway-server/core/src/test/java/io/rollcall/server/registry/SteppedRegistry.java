@@ -1,11 +1,11 @@
 package io.rollcall.server.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /** A registry without a writer thread. A test calls {@link #turn} to execute the queued commands on the test thread. */
 public final class SteppedRegistry {
@@ -17,9 +17,9 @@ public final class SteppedRegistry {
             AuditSink audit,
             Collection<NamespaceName> names,
             List<RegistryListener> listeners,
-            LongSupplier nanos)
+            Ticker ticker)
             throws IOException {
-        registry = Registry.prepare(store, audit, names, listeners, Clock.systemUTC(), nanos);
+        registry = Registry.prepare(store, audit, names, listeners, Clock.systemUTC(), ticker);
     }
 
     public Registry registry() {

@@ -1,6 +1,6 @@
 package io.rollcall.server.testing;
 
-import io.rollcall.server.liveness.Ticker;
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -18,7 +18,7 @@ public final class TestTicker implements Ticker {
     }
 
     @Override
-    public long nanos() {
+    public long read() {
         return nanos.get();
     }
 

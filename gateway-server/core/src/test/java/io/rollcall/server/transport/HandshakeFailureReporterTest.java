@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 class HandshakeFailureReporterTest {
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private final TestTicker ticker = new TestTicker();
-    private final HandshakeFailureReporter failures = new HandshakeFailureReporter("", listener, ticker::nanos);
+    private final HandshakeFailureReporter failures = new HandshakeFailureReporter("", listener, ticker);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(HandshakeLog.class);
 

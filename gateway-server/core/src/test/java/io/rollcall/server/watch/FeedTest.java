@@ -27,7 +27,7 @@ class FeedTest {
 
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
-    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
     private final FeedNamespaceFixture alpha = new FeedNamespaceFixture(feed);
 
     private Subscription watch(ResumePoint from, RecordingSink sink) {
@@ -80,7 +80,7 @@ class FeedTest {
     @Test
     void w1_afterARestart_aWatcherCanResumeFromRetainedChanges() {
         alpha.change(8);
-        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
         alpha.restoreInto(restarted, 5);
         for (long seen = 0; seen <= 8; seen++) {
             RecordingSink sink = new RecordingSink();
@@ -232,7 +232,7 @@ class FeedTest {
      */
     @Test
     void w1_theHistory_isBoundedBySize_andDropsTheOldestFirst() {
-        Feed small = new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+        Feed small = new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(small);
         beta.change(10);
         for (long seen = 0; seen <= 10; seen++) {
@@ -256,7 +256,7 @@ class FeedTest {
      */
     @Test
     void w1_aChangeLargerThanTheHistory_causesAResync() {
-        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, IDLE, pool, ticker::nanos);
+        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(tiny);
         RecordingSink sink = new RecordingSink();
         tiny.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink).wake();
@@ -364,7 +364,7 @@ class FeedTest {
     /** Uses so many watchers that the work of sending to them is split across several thread pool tasks. */
     @Test
     void w1_manyWatchers_allReceiveAChange() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker::nanos);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 100);
         beta.change(1);
@@ -374,7 +374,7 @@ class FeedTest {
 
     @Test
     void aStreamThatFailsToClose_doesNotAffectOtherWatchers() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker::nanos);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 20);
         RecordingSink broken = sinks.get(0);

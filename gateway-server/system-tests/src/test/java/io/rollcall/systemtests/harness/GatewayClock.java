@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.server.liveness.Ticker;
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +59,7 @@ public final class GatewayClock extends Clock implements Ticker {
     }
 
     @Override
-    public long nanos() {
+    public long read() {
         if (Thread.currentThread().getName().startsWith("gateway-net")) {
             onEventLoop.run();
         }

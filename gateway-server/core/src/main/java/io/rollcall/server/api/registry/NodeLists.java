@@ -1,11 +1,11 @@
 package io.rollcall.server.api.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.MessageLite;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeQuery;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeLists {
     private final RegistryMessages messages;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
-    /** @param nanos the monotonic clock */
-    public NodeLists(RegistryMessages messages, LongSupplier nanos) {
+    public NodeLists(RegistryMessages messages, Ticker ticker) {
         this.messages = messages;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /**
@@ -85,7 +84,7 @@ public final class NodeLists {
                 return messages.lastSeen(namespace, node);
             }
         };
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         return leaf.<EncodedLeaf>derived(before -> upToDate(leaf, before, now, source));
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.api.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
@@ -39,7 +40,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +72,6 @@ public final class RegistryService {
     /**
      * @param listExecutor the executor that builds replies with node lists, to keep that work off the writer thread and
      *     the event loops, which all tenants share
-     * @param nanos the monotonic clock
      */
     public RegistryService(
             Registry registry,
@@ -82,7 +81,7 @@ public final class RegistryService {
             LostBranchDetector lostBranches,
             Executor listExecutor,
             Clock clock,
-            LongSupplier nanos) {
+            Ticker ticker) {
         this.registry = registry;
         this.leases = leases;
         this.settings = settings;
@@ -90,7 +89,7 @@ public final class RegistryService {
         this.lostBranches = lostBranches;
         this.listExecutor = listExecutor;
         this.messages = new RegistryMessages(leases, clock);
-        this.lists = new NodeLists(messages, nanos);
+        this.lists = new NodeLists(messages, ticker);
         this.envelope = new ReplyEnvelope(registry.id());
         this.clock = clock;
         this.startedAt = clock.instant();

@@ -1,5 +1,6 @@
 package io.rollcall.server.api.watch;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.CodedOutputStream;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.namespace.NamespaceName;
@@ -9,7 +10,6 @@ import io.rollcall.v1.WatchChanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +21,12 @@ final class ChangeMessages {
     private static final int CACHE_SIZE = 1 << 10;
 
     private final RegistryMessages messages;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final AtomicReferenceArray<@Nullable Encoded> cache = new AtomicReferenceArray<>(CACHE_SIZE);
 
-    /** @param nanos the monotonic clock */
-    ChangeMessages(RegistryMessages messages, LongSupplier nanos) {
+    ChangeMessages(RegistryMessages messages, Ticker ticker) {
         this.messages = messages;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     private static final class Encoded {
@@ -50,7 +49,7 @@ final class ChangeMessages {
     byte[] encoded(NamespaceName namespace, LogEntry entry) {
         int slot = (namespace.hashCode() + Long.hashCode(entry.revision())) & (CACHE_SIZE - 1);
         Encoded cached = cache.get(slot);
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         if (cached == null
                 || cached.entry != entry
                 || now - cached.createdAtNanos >= RegistryMessages.CACHE_TTL_NANOS) {

@@ -1,5 +1,6 @@
 package io.rollcall.server.api.watch;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.api.registry.EncodedReply;
@@ -21,7 +22,6 @@ import io.rollcall.server.watch.Subscription;
 import io.rollcall.v1.WatchNodesRequest;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /** Implements the WatchNodes RPC. Thread-safe. The caller's identity is read from the current gRPC context. */
 public final class WatchService {
@@ -30,14 +30,13 @@ public final class WatchService {
     private final LostBranchDetector lostBranches;
     private final WatchMessages.Shared shared;
 
-    /** @param nanos the monotonic clock */
     public WatchService(
             Registry registry,
             Feed feed,
             LostBranchDetector lostBranches,
             LeaseKeeper leases,
             Clock clock,
-            LongSupplier nanos) {
+            Ticker ticker) {
         this.registry = registry;
         this.feed = feed;
         this.lostBranches = lostBranches;
@@ -45,8 +44,8 @@ public final class WatchService {
         this.shared = new WatchMessages.Shared(
                 registry,
                 messages,
-                new NodeLists(messages, nanos),
-                new ChangeMessages(messages, nanos),
+                new NodeLists(messages, ticker),
+                new ChangeMessages(messages, ticker),
                 new ReplyEnvelope(registry.id()));
     }
 

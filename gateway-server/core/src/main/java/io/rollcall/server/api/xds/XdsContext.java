@@ -1,10 +1,10 @@
 package io.rollcall.server.api.xds;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.watch.Feed;
 import java.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -15,7 +15,6 @@ import java.util.function.ToLongFunction;
  * @param maxBufferedBytes returns the maximum number of response bytes that may be buffered for a namespace
  * @param timers a scheduler whose tasks must not block
  * @param clock the wall clock, used for displayed timestamps
- * @param nanos the monotonic clock in nanoseconds
  */
 public record XdsContext(
         Feed feed,
@@ -23,4 +22,4 @@ public record XdsContext(
         ToLongFunction<NamespaceName> maxBufferedBytes,
         ScheduledExecutorService timers,
         Clock clock,
-        LongSupplier nanos) {}
+        Ticker ticker) {}

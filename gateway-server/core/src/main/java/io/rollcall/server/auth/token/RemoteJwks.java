@@ -1,5 +1,6 @@
 package io.rollcall.server.auth.token;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.nimbusds.jose.util.ResourceRetriever;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,14 +81,11 @@ public final class RemoteJwks implements KeySource {
      * @param scheduler triggers periodic fetches. The caller is responsible for shutting the scheduler down.
      * @param fetchers runs the fetches. This executor must provide a thread per slow URL, so that tenants do not delay
      *     each other.
-     * @param nanoTime a monotonic clock in nanoseconds that measures the age of the keys. The wall clock is not used
+     * @param ticker a monotonic clock in nanoseconds that measures the age of the keys. The wall clock is not used
      *     because it may jump.
      */
     public record Dependencies(
-            ResourceRetriever retriever,
-            ScheduledExecutorService scheduler,
-            Executor fetchers,
-            LongSupplier nanoTime) {}
+            ResourceRetriever retriever, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {}
 
     private final Endpoint endpoint;
     private final URL address;
@@ -116,7 +113,7 @@ public final class RemoteJwks implements KeySource {
         this.refreshPolicy = refreshPolicy;
         this.dependencies = dependencies;
         this.listener = listener;
-        this.lastAttempt = new AtomicLong(dependencies.nanoTime.getAsLong());
+        this.lastAttempt = new AtomicLong(dependencies.ticker.read());
     }
 
     /** Fetches the JWKS now and then periodically, until {@link #stop} is called. Repeated calls have no effect. */
@@ -158,7 +155,7 @@ public final class RemoteJwks implements KeySource {
         Fetched fetched = lastGood;
         long remainingNanos = fetched == null
                 ? 0
-                : refreshPolicy.tolerance.toNanos() - (dependencies.nanoTime.getAsLong() - fetched.atNanos);
+                : refreshPolicy.tolerance.toNanos() - (dependencies.ticker.read() - fetched.atNanos);
         if (fetched == null || remainingNanos < 0) {
             throw Refusal.KEYS_UNAVAILABLE.because("the namespace's signing keys are not available; try again later");
         }
@@ -178,7 +175,7 @@ public final class RemoteJwks implements KeySource {
     @Override
     public void onUnknownKey() {
         long last = lastAttempt.get();
-        long now = dependencies.nanoTime.getAsLong();
+        long now = dependencies.ticker.read();
         if (now - last > MIN_EARLY_FETCH_INTERVAL.toNanos() && lastAttempt.compareAndSet(last, now)) {
             fetchSoon();
         }
@@ -212,7 +209,7 @@ public final class RemoteJwks implements KeySource {
     }
 
     private void fetch() {
-        long startNanos = dependencies.nanoTime.getAsLong();
+        long startNanos = dependencies.ticker.read();
         lastAttempt.set(startNanos);
         try {
             String content = dependencies.retriever.retrieveResource(address).getContent();

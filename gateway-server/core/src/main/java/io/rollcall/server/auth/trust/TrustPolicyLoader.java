@@ -1,5 +1,6 @@
 package io.rollcall.server.auth.trust;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.auth.cert.TrustMaterial;
@@ -175,7 +176,10 @@ public final class TrustPolicyLoader {
 
     private RemoteJwks source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
         RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
-                new JwksDownloader(FETCH_TIMEOUT, scheduler, fetchers, trust), scheduler, fetchers, System::nanoTime);
+                new JwksDownloader(FETCH_TIMEOUT, scheduler, fetchers, trust),
+                scheduler,
+                fetchers,
+                Ticker.systemTicker());
         return new RemoteJwks(
                 endpoint(namespace, trust),
                 refreshPolicy(config),

@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster.peer;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.Context;
 import io.grpc.SynchronizationContext;
 import io.grpc.stub.StreamObserver;
@@ -23,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
     private final PeerServiceStub peer;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Runnable onDisconnect;
     private final Queue<PendingHeartbeat> waiting = new ConcurrentLinkedQueue<>();
     private final Queue<BrokenStream> brokenStreams = new ConcurrentLinkedQueue<>();
@@ -71,9 +71,9 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
             ForwardedHeartbeat.Builder heartbeat, CompletableFuture<HeartbeatOutcome> outcome) {}
 
     /** @param onDisconnect called if the peer closes the stream */
-    HeartbeatForwarder(PeerServiceStub peer, LongSupplier nanos, Runnable onDisconnect) {
+    HeartbeatForwarder(PeerServiceStub peer, Ticker ticker, Runnable onDisconnect) {
         this.peer = peer;
-        this.nanos = nanos;
+        this.ticker = ticker;
         this.onDisconnect = onDisconnect;
     }
 
@@ -142,7 +142,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
         for (BrokenStream next = brokenStreams.poll(); next != null; next = brokenStreams.poll()) {
             batch.addBrokenStreams(next);
         }
-        sentAt = nanos.getAsLong() | 1;
+        sentAt = ticker.read() | 1;
         open().onNext(batch.build());
         if (isClosed) {
             refuseAll(); // close() ran concurrently and may have missed this batch
@@ -191,7 +191,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     /** Returns false if the in-flight batch has gone without a reply for longer than the reply timeout. */
     boolean isResponsive() {
         long since = sentAt;
-        return since == 0 || nanos.getAsLong() - since < REPLY_TIMEOUT.toNanos();
+        return since == 0 || ticker.read() - since < REPLY_TIMEOUT.toNanos();
     }
 
     @Override

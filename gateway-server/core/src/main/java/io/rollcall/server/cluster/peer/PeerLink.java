@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster.peer;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +29,9 @@ public final class PeerLink implements AutoCloseable {
     private final HeartbeatForwarder heartbeats;
 
     /** @param onDisconnect called if the peer closes the connection */
-    PeerLink(ManagedChannel channel, LongSupplier nanos, Runnable onDisconnect) {
+    PeerLink(ManagedChannel channel, Ticker ticker, Runnable onDisconnect) {
         this.channel = channel;
-        this.heartbeats = new HeartbeatForwarder(PeerServiceGrpc.newStub(channel), nanos, onDisconnect);
+        this.heartbeats = new HeartbeatForwarder(PeerServiceGrpc.newStub(channel), ticker, onDisconnect);
     }
 
     /** Returns whether this link is closed and accepts no more requests. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster.peer;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ManagedChannel;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Maintains one connection to each of the other gateways. A connection is closed when it breaks or when the peer stops
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 public final class PeerLinks implements AutoCloseable {
     private final Membership membership;
     private final Function<PeerAddress, ManagedChannel> connect;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // this object's lock guards links and isClosed
     private boolean isClosed;
 
@@ -48,11 +48,10 @@ public final class PeerLinks implements AutoCloseable {
         void onDisconnect(PeerAddress peer);
     }
 
-    /** @param nanos the monotonic clock, in nanoseconds */
-    public PeerLinks(Membership membership, Function<PeerAddress, ManagedChannel> connect, LongSupplier nanos) {
+    public PeerLinks(Membership membership, Function<PeerAddress, ManagedChannel> connect, Ticker ticker) {
         this.membership = membership;
         this.connect = connect;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /**
@@ -82,7 +81,7 @@ public final class PeerLinks implements AutoCloseable {
             if (link != null) {
                 link.closeGracefully();
             }
-            link = new PeerLink(connect.apply(address), nanos, () -> membership.onDisconnect(address));
+            link = new PeerLink(connect.apply(address), ticker, () -> membership.onDisconnect(address));
             links.put(address, link);
         }
         return link;
@@ -108,14 +107,14 @@ public final class PeerLinks implements AutoCloseable {
             PeerLink link = link(address);
             link.checkLiveness();
             if (link.heartbeats().hasEverReplied() || !lastResponseAt.containsKey(address)) {
-                lastResponseAt.put(address, nanos.getAsLong());
+                lastResponseAt.put(address, ticker.read());
             }
         }
     }
 
     /** Returns, in sorted order, the addresses of the peers whose last response was more than {@code time} ago. */
     public List<String> unresponsiveFor(Duration time) {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         return lastResponseAt.entrySet().stream()
                 .filter(peer -> now - peer.getValue() > time.toNanos())
                 .map(peer -> peer.getKey().address().toString())

@@ -1,5 +1,6 @@
 package io.rollcall.server.limits.admission;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.TimeMeter;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -18,7 +19,6 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.v1.Traffic;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -38,27 +38,22 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     private final Map<NamespaceName, OpenCalls> openCalls = new ConcurrentHashMap<>();
 
     /**
-     * @param nanos the monotonic clock
      * @param random the source of jitter for retry delays; must be thread-safe
      * @param maxHeaderBytes the maximum size of a call's headers
      */
     public AdmissionInterceptor(
-            MethodTraffic traffic,
-            NamespaceQuotas quotas,
-            LongSupplier nanos,
-            RandomGenerator random,
-            int maxHeaderBytes) {
+            MethodTraffic traffic, NamespaceQuotas quotas, Ticker ticker, RandomGenerator random, int maxHeaderBytes) {
         this.traffic = traffic;
         this.quotas = quotas;
-        this.time = new MonotonicTimeMeter(nanos);
+        this.time = new MonotonicTimeMeter(ticker);
         this.random = random;
         this.maxHeaderBytes = maxHeaderBytes;
     }
 
-    private record MonotonicTimeMeter(LongSupplier nanos) implements TimeMeter {
+    private record MonotonicTimeMeter(Ticker ticker) implements TimeMeter {
         @Override
         public long currentTimeNanos() {
-            return nanos.getAsLong();
+            return ticker.read();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.rollcall.server.limits.admission;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /**
  * Limits the write rate of each node in a namespace. Each node has a token bucket that holds {@value #BURST_SECONDS}
@@ -24,15 +24,14 @@ final class NodeRateLimiter {
     private static final double SECOND = Duration.ofSeconds(1).toNanos();
 
     private final int perSecond;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Map<Caller, TokenBucket> buckets = new ConcurrentHashMap<>();
     private final AtomicLong sweptAt;
 
-    /** @param nanos the monotonic clock */
-    NodeRateLimiter(int perSecond, LongSupplier nanos) {
+    NodeRateLimiter(int perSecond, Ticker ticker) {
         this.perSecond = perSecond;
-        this.nanos = nanos;
-        this.sweptAt = new AtomicLong(nanos.getAsLong());
+        this.ticker = ticker;
+        this.sweptAt = new AtomicLong(ticker.read());
     }
 
     /** The state of a node's token bucket. {@code tokens} is the number of writes available at {@code updatedAt}. */
@@ -43,7 +42,7 @@ final class NodeRateLimiter {
         if (!(caller instanceof Caller.NodeCaller)) {
             return Optional.empty();
         }
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         evictIdle(now);
         boolean[] acquired = new boolean[1];
         TokenBucket after = buckets.compute(caller, (node, before) -> {

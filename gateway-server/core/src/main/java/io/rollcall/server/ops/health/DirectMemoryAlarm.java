@@ -1,5 +1,6 @@
 package io.rollcall.server.ops.health;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -12,7 +13,6 @@ import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 
 /**
  * Raises an alarm while calls fail because direct (off-heap) memory is exhausted. This class detects such failures in
@@ -24,7 +24,7 @@ public final class DirectMemoryAlarm extends ServerStreamTracer.Factory implemen
     private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Alarms alarms;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final ServerStreamTracer sharedTracer = new ServerStreamTracer() {
         @Override
         public void streamClosed(Status status) {
@@ -37,10 +37,9 @@ public final class DirectMemoryAlarm extends ServerStreamTracer.Factory implemen
     private volatile long lastFailureNanos;
     private volatile boolean isRaised;
 
-    /** @param nanos the monotonic clock, in nanoseconds */
-    public DirectMemoryAlarm(Alarms alarms, LongSupplier nanos) {
+    public DirectMemoryAlarm(Alarms alarms, Ticker ticker) {
         this.alarms = alarms;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     @Override
@@ -56,7 +55,7 @@ public final class DirectMemoryAlarm extends ServerStreamTracer.Factory implemen
     }
 
     private void raise() {
-        lastFailureNanos = nanos.getAsLong();
+        lastFailureNanos = ticker.read();
         if (!isRaised) {
             isRaised = true;
             alarms.raise(
@@ -69,7 +68,7 @@ public final class DirectMemoryAlarm extends ServerStreamTracer.Factory implemen
 
     /** Clears the alarm once no call has failed for a minute. Call this method every few seconds. */
     public void check() {
-        if (isRaised && nanos.getAsLong() - lastFailureNanos > QUIET_NANOS) {
+        if (isRaised && ticker.read() - lastFailureNanos > QUIET_NANOS) {
             isRaised = false;
             alarms.clear(SUBJECT);
         }

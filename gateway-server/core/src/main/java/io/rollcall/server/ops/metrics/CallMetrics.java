@@ -1,5 +1,6 @@
 package io.rollcall.server.ops.metrics;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -15,7 +16,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Counts calls by method and status code, and measures the duration of unary calls. Calls to methods that do not exist
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 public final class CallMetrics extends ServerStreamTracer.Factory {
     private static final String UNKNOWN = "unknown";
 
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final HandlingTimes times;
     private final Map<String, Method> methods = new HashMap<>();
     private final Method unknown;
@@ -34,14 +34,10 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
     /**
      * @param services all gRPC services whose calls are to be measured
      * @param times receives the durations of successful unary calls
-     * @param nanos the monotonic clock, in nanoseconds
      */
     public CallMetrics(
-            MeterRegistry registry,
-            Collection<ServerServiceDefinition> services,
-            HandlingTimes times,
-            LongSupplier nanos) {
-        this.nanos = nanos;
+            MeterRegistry registry, Collection<ServerServiceDefinition> services, HandlingTimes times, Ticker ticker) {
+        this.ticker = ticker;
         this.times = times;
         this.unknown = new Method(registry, UNKNOWN, false);
         for (ServerServiceDefinition service : services) {
@@ -105,7 +101,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        return new Call(methods.getOrDefault(fullMethodName, unknown), nanos.getAsLong());
+        return new Call(methods.getOrDefault(fullMethodName, unknown), ticker.read());
     }
 
     private final class Call extends ServerStreamTracer {
@@ -119,7 +115,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
-            long elapsedNanos = nanos.getAsLong() - startNanos;
+            long elapsedNanos = ticker.read() - startNanos;
             if (method.recordCompletion(status.getCode(), elapsedNanos)) {
                 times.record(elapsedNanos);
             }

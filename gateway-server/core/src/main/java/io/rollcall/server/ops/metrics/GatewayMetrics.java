@@ -1,5 +1,6 @@
 package io.rollcall.server.ops.metrics;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -175,8 +175,8 @@ public final class GatewayMetrics implements AutoCloseable {
     }
 
     /** Creates the call metrics for an endpoint that serves the given services. */
-    public CallMetrics newCallMetrics(Collection<ServerServiceDefinition> services, LongSupplier nanos) {
-        return new CallMetrics(meters, services, handlingTimes, nanos);
+    public CallMetrics newCallMetrics(Collection<ServerServiceDefinition> services, Ticker ticker) {
+        return new CallMetrics(meters, services, handlingTimes, ticker);
     }
 
     /** Returns the recorder that collects call durations from the metrics created by {@link #newCallMetrics}. */

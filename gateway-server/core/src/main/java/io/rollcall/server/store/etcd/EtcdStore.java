@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,18 +91,15 @@ public final class EtcdStore implements RegistryStore {
     private record Claim(long token, long branch) {}
 
     /** A clock that can also sleep, so that tests can control time. */
-    public interface TimeSource {
-        /** Returns the monotonic time in nanoseconds. */
-        long nanos();
-
+    public interface TimeSource extends Ticker {
         void pause(Duration time) throws InterruptedException;
 
         /** Returns an instance that reads the given clock and sleeps in real time. */
-        static TimeSource real(LongSupplier nanos) {
+        static TimeSource real(Ticker ticker) {
             return new TimeSource() {
                 @Override
-                public long nanos() {
-                    return nanos.getAsLong();
+                public long read() {
+                    return ticker.read();
                 }
 
                 @Override
@@ -127,11 +124,11 @@ public final class EtcdStore implements RegistryStore {
         this.registryId = registryId;
         this.random = random;
         this.timeSource = timeSource;
-        this.gateways = new Membership(keys, gateway, timeSource::nanos);
-        this.lease = new GatewayLease(etcd, rules, timeSource::nanos);
-        this.slots = new Slots(
-                rules, etcd, keys, gateway, lease, gateways, timeSource::nanos, background, new OwnershipListener());
-        this.format = new StoredFormat(etcd, keys, rules.rebalanceDelay(), timeSource::nanos);
+        this.gateways = new Membership(keys, gateway, timeSource);
+        this.lease = new GatewayLease(etcd, rules, timeSource);
+        this.slots =
+                new Slots(rules, etcd, keys, gateway, lease, gateways, timeSource, background, new OwnershipListener());
+        this.format = new StoredFormat(etcd, keys, rules.rebalanceDelay(), timeSource);
         this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
     }
 
@@ -269,7 +266,7 @@ public final class EtcdStore implements RegistryStore {
      * registry and etcd has acknowledged a lease keepalive recently (within the lease TTL plus the grace period).
      */
     public boolean isConnected() {
-        return isParticipating() && lease.current().covers(timeSource.nanos());
+        return isParticipating() && lease.current().covers(timeSource.read());
     }
 
     /**
@@ -383,7 +380,7 @@ public final class EtcdStore implements RegistryStore {
     private PendingCommit.Outcome settlePending(boolean isFirstAttempt) throws IOException {
         PendingCommit commit = Objects.requireNonNull(pending);
         boolean mayBeInFlight = !isFirstAttempt;
-        long startedAt = timeSource.nanos();
+        long startedAt = timeSource.read();
         EtcdException last;
         do {
             try {
@@ -399,7 +396,7 @@ public final class EtcdStore implements RegistryStore {
                         ? new CommitInDoubtException("cannot read etcd's response to a commit (" + e + ")", e)
                         : e;
             }
-        } while (pause() && timeSource.nanos() - startedAt < COMMIT_TIMEOUT.toNanos());
+        } while (pause() && timeSource.read() - startedAt < COMMIT_TIMEOUT.toNanos());
         throw new CommitInDoubtException(
                 "etcd did not confirm within " + COMMIT_TIMEOUT.toSeconds() + " s whether a commit took effect ("
                         + last.getMessage()

@@ -1,6 +1,6 @@
 package io.rollcall.server.store.etcd;
 
-import java.util.function.LongSupplier;
+import com.github.benmanes.caffeine.cache.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +16,7 @@ final class GatewayLease {
 
     private final Etcd etcd;
     private final SlotRules rules;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private volatile Granted current;
     private long lastRequestAt;
 
@@ -48,16 +48,15 @@ final class GatewayLease {
         }
     }
 
-    /** @param nanos the monotonic clock */
-    GatewayLease(Etcd etcd, SlotRules rules, LongSupplier nanos) {
+    GatewayLease(Etcd etcd, SlotRules rules, Ticker ticker) {
         this.etcd = etcd;
         this.rules = rules;
-        this.nanos = nanos;
+        this.ticker = ticker;
         this.current = none();
     }
 
     private Granted none() {
-        return new Granted(0, nanos.getAsLong());
+        return new Granted(0, ticker.read());
     }
 
     Granted current() {
@@ -70,7 +69,7 @@ final class GatewayLease {
      * @return false if the lease has expired or was revoked, which deleted all of its keys
      */
     boolean tick() throws EtcdException {
-        long sent = nanos.getAsLong();
+        long sent = ticker.read();
         Granted lease = current;
         if (lease.id() == 0) {
             current = new Granted(etcd.grant(rules.ttl().toSeconds()), sent);

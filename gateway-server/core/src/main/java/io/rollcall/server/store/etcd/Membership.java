@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ public final class Membership {
 
     private final EtcdKeys keys;
     private final String self;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Map<String, RunningGateway> running = new ConcurrentHashMap<>();
     private volatile long appliedRevision;
     /** The etcd revision at which this gateway last published its record. */
@@ -127,12 +127,11 @@ public final class Membership {
 
     /**
      * @param self this gateway's id
-     * @param nanos the monotonic clock
      */
-    Membership(EtcdKeys keys, String self, LongSupplier nanos) {
+    Membership(EtcdKeys keys, String self, Ticker ticker) {
         this.keys = keys;
         this.self = self;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /** Returns the running gateways, ordered by id. */
@@ -203,7 +202,7 @@ public final class Membership {
      * for at least {@code minUptime}.
      */
     List<String> candidates(Duration minUptime) {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         return running.values().stream()
                 .filter(member ->
                         !member.gateway().isLeaving() && !member.gateway().hasSteppedDown())
@@ -250,7 +249,7 @@ public final class Membership {
                 Gateway published = ChecksummedValue.read(ROW, "", 0, value.getValue());
                 running.merge(
                         keys.gatewayId(value.getKey()),
-                        new RunningGateway(published, value.getLease(), nanos.getAsLong()),
+                        new RunningGateway(published, value.getLease(), ticker.read()),
                         (known, now) -> known.gateway().hasSteppedDown()
                                 ? now
                                 : new RunningGateway(now.gateway(), now.lease(), known.since()));
@@ -267,7 +266,7 @@ public final class Membership {
      *     published
      */
     void publish(Etcd etcd, Gateway self, long lease) throws IOException {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         boolean isUpToDate = lease == publishedLease
                 && !self.needsImmediatePublish(lastPublished)
                 && now - publishedAt < PUBLISH_INTERVAL.toNanos();

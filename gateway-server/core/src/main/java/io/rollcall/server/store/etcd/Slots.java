@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -59,7 +59,7 @@ final class Slots {
     private final Membership gateways;
     private final SlotAssignment assignment;
     private final PartialPartition partition;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private final Executor background;
     private final Listener listener;
     private final List<Slot> slots;
@@ -89,7 +89,6 @@ final class Slots {
 
     /**
      * @param gateway this gateway's id
-     * @param nanos the monotonic clock
      * @param background an executor whose tasks may block on etcd
      */
     Slots(
@@ -99,7 +98,7 @@ final class Slots {
             String gateway,
             GatewayLease lease,
             Membership gateways,
-            LongSupplier nanos,
+            Ticker ticker,
             Executor background,
             Listener listener) {
         this.etcd = etcd;
@@ -110,10 +109,10 @@ final class Slots {
         this.gateways = gateways;
         this.assignment = new SlotAssignment(rules, gateway, gateways);
         this.partition = new PartialPartition(gateway);
-        this.nanos = nanos;
+        this.ticker = ticker;
         this.background = background;
         this.listener = listener;
-        this.nextRebalanceAt = nanos.getAsLong();
+        this.nextRebalanceAt = ticker.read();
         this.slots = IntStream.range(0, rules.slots())
                 .mapToObj(slot -> new Slot(etcd, keys.slot(slot), gateway, lease, rules, background))
                 .toList();
@@ -148,7 +147,7 @@ final class Slots {
     /** Initializes the slots from a snapshot of the watched keys, taken just before the etcd watch starts. */
     void initialize(List<KeyValue> watched) {
         Map<Integer, KeyValue> claims = claims(watched);
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         IntStream.range(0, slots.size()).forEach(slot -> slots.get(slot).reset(claims.get(slot), now));
     }
 
@@ -190,7 +189,7 @@ final class Slots {
      */
     private synchronized void changed(int slot, Event event) {
         if (!isClosed) {
-            Slot.Transition transition = slots.get(slot).changed(event, nanos.getAsLong());
+            Slot.Transition transition = slots.get(slot).changed(event, ticker.read());
             if (transition.ended().isPresent()) {
                 var unused = listener.demoted(slot);
             }
@@ -206,7 +205,7 @@ final class Slots {
         if (isClosed) {
             return;
         }
-        partition.update(gateways.all(), nanos.getAsLong());
+        partition.update(gateways.all(), ticker.read());
         if (!lease.tick() || !isCandidate()) {
             var unused = handOver(all());
         }
@@ -236,7 +235,7 @@ final class Slots {
     }
 
     private void claim() throws EtcdException {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         List<Update> updates = new ArrayList<>();
         for (int slot = 0; slot < slots.size(); slot++) {
             if (slots.get(slot).owner().isEmpty()) {
@@ -255,7 +254,7 @@ final class Slots {
      * the previously released slot has been claimed.
      */
     private void rebalance() {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         if (handedOver >= 0) {
             String newOwner = owner(handedOver);
             if (newOwner.isEmpty()) {
@@ -318,7 +317,7 @@ final class Slots {
     private synchronized Optional<CompletableFuture<Void>> demoteSlot(int number) {
         Slot slot = slots.get(number);
         return slot.demote()
-                .map(ended -> listener.demoted(number).thenRun(() -> slot.scheduleRelease(ended, nanos.getAsLong())));
+                .map(ended -> listener.demoted(number).thenRun(() -> slot.scheduleRelease(ended, ticker.read())));
     }
 
     private void tryRelease() {
@@ -365,7 +364,7 @@ final class Slots {
 
     private void logOwnedCount() {
         int owned = (int) slots.stream().filter(slot -> slot.token() != 0).count();
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         boolean isDue =
                 loggedCount == 0 || owned == 0 || owned == slots.size() || now - loggedAt >= LOG_INTERVAL.toNanos();
         if (owned != loggedCount && isDue) {
@@ -399,7 +398,7 @@ final class Slots {
             return;
         }
         isClosed = true;
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         slots.forEach(slot -> slot.demote().ifPresent(ended -> slot.scheduleRelease(ended, now)));
         release();
         lease.revoke();

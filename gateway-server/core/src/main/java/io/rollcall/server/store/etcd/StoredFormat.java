@@ -1,12 +1,12 @@
 package io.rollcall.server.store.etcd;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,7 @@ public final class StoredFormat {
     private final Etcd etcd;
     private final ByteString key;
     private final Duration stableFor;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private volatile Written written = new Written(FIRST, 0);
 
     /** The newest format that every gateway can read, as of the last call to {@link #raise}. */
@@ -57,13 +57,12 @@ public final class StoredFormat {
     /**
      * @param stableFor how long all gateways must support a format before it is used. The delay prevents a switch to a
      *     newer format while an older gateway is still running but its membership record is briefly missing from etcd.
-     * @param nanos the monotonic clock
      */
-    StoredFormat(Etcd etcd, EtcdKeys keys, Duration stableFor, LongSupplier nanos) {
+    StoredFormat(Etcd etcd, EtcdKeys keys, Duration stableFor, Ticker ticker) {
         this.etcd = etcd;
         this.key = keys.format();
         this.stableFor = stableFor;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /** Returns the newest format that this gateway version can read. This version can also read all earlier formats. */
@@ -116,7 +115,7 @@ public final class StoredFormat {
      * @param readByAll the newest format that all registered gateways can read
      */
     void raise(int readByAll) throws EtcdException {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         if (readByAll != agreed) {
             agreed = readByAll;
             agreedSince = now;

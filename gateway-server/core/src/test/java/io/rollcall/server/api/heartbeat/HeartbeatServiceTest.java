@@ -69,7 +69,7 @@ class HeartbeatServiceTest {
         ticker.advance(Duration.ofSeconds(5));
         sendHeartbeat(11);
         assertThat(client.received).containsExactly("acknowledged", "completed");
-        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
+        assertThat(lease().heartbeatAge(ticker.read())).isZero();
     }
 
     @Test
@@ -94,7 +94,7 @@ class HeartbeatServiceTest {
         sealed.sealIf(renewedAt -> true);
         sendHeartbeat(11);
         assertThat(client.received).isEmpty();
-        sealed.end(ticker.nanos());
+        sealed.end(ticker.read());
         assertThat(client.received).as("no reply is sent on the writer thread").isEmpty();
         runDeferredTasks();
         assertThat(client.received).containsExactly("not_found", "completed");
@@ -108,7 +108,7 @@ class HeartbeatServiceTest {
         lease().unseal();
         runDeferredTasks();
         assertThat(client.received).containsExactly("acknowledged", "completed");
-        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
+        assertThat(lease().heartbeatAge(ticker.read())).isZero();
     }
 
     /**

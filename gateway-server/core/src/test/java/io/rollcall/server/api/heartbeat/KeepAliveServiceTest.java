@@ -77,7 +77,7 @@ class KeepAliveServiceTest {
     void aHeartbeat_renewsTheLease_andIsAcknowledged() {
         ticker.advance(Duration.ofSeconds(5));
         stream.onNext(heartbeat(1, 11));
-        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
+        assertThat(lease().heartbeatAge(ticker.read())).isZero();
         assertThat(client.responses).singleElement().satisfies(response -> {
             assertThat(response.getStatus()).isEqualTo("acknowledged");
             assertThat(response.getRevision())
@@ -88,7 +88,7 @@ class KeepAliveServiceTest {
 
     @Test
     void i2_aHeartbeatAwaitingAnOwner_doesNotRenewTheLease_afterItsStreamCloses() {
-        ManualNoOwnerRetry retry = new ManualNoOwnerRetry(Duration.ofSeconds(7), ticker::nanos);
+        ManualNoOwnerRetry retry = new ManualNoOwnerRetry(Duration.ofSeconds(7), ticker);
         open(retry.retry());
         leases.demoted(ALPHA);
         stream.onNext(heartbeat(1, 11));
@@ -97,7 +97,7 @@ class KeepAliveServiceTest {
         leases.promoted(ALPHA, registry.of(ALPHA).state(), new TestOwnership(Duration.ZERO));
         ticker.advance(Duration.ofSeconds(1));
         retry.runDueRetries();
-        assertThat(lease().heartbeatAge(ticker.nanos())).isPositive();
+        assertThat(lease().heartbeatAge(ticker.read())).isPositive();
         assertThat(client.responses).isEmpty();
     }
 
@@ -171,7 +171,7 @@ class KeepAliveServiceTest {
         assertThat(client.requested)
                 .as("no heartbeat is requested while the reply is deferred")
                 .isEqualTo(1);
-        sealed.end(ticker.nanos());
+        sealed.end(ticker.read());
         assertThat(client.responses).as("no reply is sent on the writer thread").isEmpty();
         runDeferredTasks();
         assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
@@ -187,7 +187,7 @@ class KeepAliveServiceTest {
         client.isReading = false;
         lease().unseal();
         runDeferredTasks();
-        assertThat(lease().heartbeatAge(ticker.nanos())).isZero();
+        assertThat(lease().heartbeatAge(ticker.read())).isZero();
         assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
                 .isEqualTo("acknowledged"));
         assertThat(client.requested)
@@ -237,7 +237,7 @@ class KeepAliveServiceTest {
         lease().sealIf(renewedAt -> true);
         stream.onNext(heartbeat(1, 11));
         for (int i = 0; i < Lease.MAX_WAITERS; i++) {
-            lease().renewAsync(ticker.nanos());
+            lease().renewAsync(ticker.read());
         }
         runDeferredTasks();
         assertThat(client.responses).isEmpty();
@@ -262,7 +262,7 @@ class KeepAliveServiceTest {
         stream.onNext(heartbeat(1, 11));
         client.cancel();
         for (int i = 0; i < Lease.MAX_WAITERS; i++) {
-            lease().renewAsync(ticker.nanos());
+            lease().renewAsync(ticker.read());
         }
         runDeferredTasks();
         assertThat(client.failures).isEmpty();

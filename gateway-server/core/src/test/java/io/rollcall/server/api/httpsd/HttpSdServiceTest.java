@@ -136,9 +136,8 @@ class HttpSdServiceTest {
         quotas = new NamespaceQuotas(config.quotas());
         Connections connections = new Connections(policies, quotas, trust, tokens, identityListener, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, identityListener);
-        admission = new AdmissionInterceptor(new MethodTraffic(), quotas, ticker::nanos, new Random(1), 1_024);
-        registry =
-                Registry.open(new FakeRegistryStore(), policies.served(), List.of(), Clock.systemUTC(), ticker::nanos);
+        admission = new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), 1_024);
+        registry = Registry.open(new FakeRegistryStore(), policies.served(), List.of(), Clock.systemUTC(), ticker);
         service = new HttpSdService(
                 authenticator,
                 new MethodPermissions(),
@@ -146,10 +145,9 @@ class HttpSdServiceTest {
                 registry,
                 this::build,
                 namespace -> !namespace.equals(incompleteNamespace),
-                new RefusalThrottle(
-                        connection -> "", ticker::nanos, Executors.newSingleThreadScheduledExecutor(task -> {
-                            throw new AssertionError("no test should cause enough refusals to be throttled");
-                        })),
+                new RefusalThrottle(connection -> "", ticker, Executors.newSingleThreadScheduledExecutor(task -> {
+                    throw new AssertionError("no test should cause enough refusals to be throttled");
+                })),
                 (caller, method, refusal) -> refused.add(caller.id() + " " + refusal.refusal()));
         Registrations.register(registry.of(ALPHA), 1, 11, Map.of("port.metrics", "9101"));
         Registrations.register(registry.of(ALPHA), 2, 22);

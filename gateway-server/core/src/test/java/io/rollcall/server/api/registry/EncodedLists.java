@@ -25,7 +25,7 @@ public final class EncodedLists {
 
     private final TestTicker ticker = new TestTicker();
     private final RegistryMessages messages = new RegistryMessages(new Leases(ticker), new TestClock(Instant.EPOCH));
-    private final NodeLists lists = new NodeLists(messages, ticker::nanos);
+    private final NodeLists lists = new NodeLists(messages, ticker);
 
     public void check(NamespaceState state) throws IOException {
         EncodedEntries entries =

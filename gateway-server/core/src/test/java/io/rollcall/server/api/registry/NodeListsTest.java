@@ -38,7 +38,7 @@ class NodeListsTest {
     private final Leases leases = new Leases(ticker);
     private final TestClock clock = new TestClock(Instant.parse("2026-11-01T12:00:00.250Z"));
     private final RegistryMessages messages = new RegistryMessages(leases, clock);
-    private final NodeLists lists = new NodeLists(messages, ticker::nanos);
+    private final NodeLists lists = new NodeLists(messages, ticker);
     private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     private void advance(Duration duration) {

@@ -88,7 +88,7 @@ final class ServedNamespace implements AutoCloseable {
                     task.run();
                 },
                 clock,
-                ticker::nanos);
+                ticker);
         leaders = new LeaderService(registry, leases, claims, clock);
     }
 

@@ -29,7 +29,7 @@ class ChangeMessagesTest {
     private final TestClock clock = new TestClock(Instant.parse("2026-11-01T12:00:00.250Z"));
     private final Leases leases = new Leases(ticker);
     private final RegistryMessages messages = new RegistryMessages(leases, clock);
-    private final ChangeMessages changes = new ChangeMessages(messages, ticker::nanos);
+    private final ChangeMessages changes = new ChangeMessages(messages, ticker);
     private final SynchronousNamespace alpha = new SynchronousNamespace();
 
     private LogEntry entry(int node) {

@@ -49,8 +49,7 @@ class WatchStreamTest {
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final Feed feed =
-            new Feed(100, Long.MAX_VALUE, namespace -> 1, Duration.ofSeconds(15), pool, ticker::nanos);
+    private final Feed feed = new Feed(100, Long.MAX_VALUE, namespace -> 1, Duration.ofSeconds(15), pool, ticker);
     private final ManualCall<EncodedReply, WatchNodesResponse> client = new ManualCall<>(WatchStreamTest::parse);
     private Registry registry;
     private WatchService service;
@@ -66,10 +65,10 @@ class WatchStreamTest {
         service = new WatchService(
                 registry,
                 feed,
-                new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), ticker::nanos),
+                new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), ticker),
                 leases,
                 Clock.systemUTC(),
-                ticker::nanos);
+                ticker);
     }
 
     @AfterEach

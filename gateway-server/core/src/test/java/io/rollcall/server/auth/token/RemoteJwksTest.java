@@ -32,7 +32,7 @@ class RemoteJwksTest {
         keys = new RemoteJwks(
                 new RemoteJwks.Endpoint(URI.create("https://keys.example/jwks"), List.of(), "RS256"),
                 new RemoteJwks.RefreshPolicy(Duration.ofMinutes(1), TOLERANCE),
-                new RemoteJwks.Dependencies(server, background, this::fetch, ticker::nanos),
+                new RemoteJwks.Dependencies(server, background, this::fetch, ticker),
                 new RemoteJwks.Listener() {
                     @Override
                     public void changed(TokenKeys keys) {

@@ -32,7 +32,7 @@ class AwaitOwnerInterceptorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final TestTicker ticker = new TestTicker();
-    private final ManualNoOwnerRetry retryPolicy = new ManualNoOwnerRetry(TIMEOUT, ticker::nanos);
+    private final ManualNoOwnerRetry retryPolicy = new ManualNoOwnerRetry(TIMEOUT, ticker);
     private final List<Status> closeStatuses = new ArrayList<>();
     private final List<RemoveNodeRequest> requests = new ArrayList<>();
     private final AtomicInteger replies = new AtomicInteger();

@@ -31,7 +31,7 @@ class PeerLinksTest implements PeerLinks.Membership {
                 to -> NettyChannelBuilder.forTarget(to.address().toString())
                         .usePlaintext()
                         .build(),
-                ticker::nanos)) {
+                ticker)) {
             for (int second = 0; second < 11; second++) {
                 peers.checkPeers();
                 assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).isEmpty();

@@ -52,7 +52,7 @@ class AdmissionInterceptorTest {
     private final TestTicker ticker = new TestTicker();
     private final NamespaceQuotas quotas = new NamespaceQuotas(Map.of(ALPHA, QUOTAS));
     private final AdmissionInterceptor admission =
-            new AdmissionInterceptor(new MethodTraffic(), quotas, ticker::nanos, new Random(1), MAX_HEADER_BYTES);
+            new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), MAX_HEADER_BYTES);
     private final Context alpha = Context.ROOT.withValue(
             CurrentCall.KEY,
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "id", "address", "serial", "token"));

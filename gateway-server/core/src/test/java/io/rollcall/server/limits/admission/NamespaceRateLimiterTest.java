@@ -30,7 +30,7 @@ class NamespaceRateLimiterTest {
             new TimeMeter() {
                 @Override
                 public long currentTimeNanos() {
-                    return ticker.nanos();
+                    return ticker.read();
                 }
 
                 @Override

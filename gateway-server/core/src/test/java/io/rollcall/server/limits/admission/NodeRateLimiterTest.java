@@ -18,7 +18,7 @@ class NodeRateLimiterTest {
     private static final int PER_SECOND = 2;
 
     private final TestTicker ticker = new TestTicker();
-    private final NodeRateLimiter rates = new NodeRateLimiter(PER_SECOND, ticker::nanos);
+    private final NodeRateLimiter rates = new NodeRateLimiter(PER_SECOND, ticker);
 
     private static Caller node(int id) {
         return new Caller.NodeCaller(ALPHA, NodeId.of(id));

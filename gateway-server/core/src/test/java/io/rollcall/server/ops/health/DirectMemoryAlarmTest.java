@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class DirectMemoryAlarmTest {
     private final TestTicker ticker = new TestTicker();
     private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
-    private final DirectMemoryAlarm alarm = new DirectMemoryAlarm(alarms, ticker::nanos);
+    private final DirectMemoryAlarm alarm = new DirectMemoryAlarm(alarms, ticker);
 
     private void refused(RefusedException refusal) {
         alarm.onRefused(Attributes.EMPTY, "rollcall.v1.GatewayService/GetNodes", refusal);

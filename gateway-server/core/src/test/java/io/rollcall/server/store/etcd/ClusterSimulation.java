@@ -359,12 +359,11 @@ final class ClusterSimulation {
         /** One process of a gateway, with the in-memory state that is lost when the process exits. */
         private final class Process implements AuditSink, RegistryListener {
             private final Connection connection = new Connection(Gateway.this);
-            private final Leases leases = new Leases(Gateway.this::nanos);
+            private final Leases leases = new Leases(Gateway.this);
             private final EtcdStore store;
             private final SteppedRegistry registry;
             private final ManualSweeper sweeper;
-            private final ManualNoOwnerRetry retryPolicy =
-                    new ManualNoOwnerRetry(NO_OWNER_TIMEOUT, Gateway.this::nanos);
+            private final ManualNoOwnerRetry retryPolicy = new ManualNoOwnerRetry(NO_OWNER_TIMEOUT, Gateway.this);
             private long exposedRevision;
             private List<Long> intended = List.of();
 
@@ -386,13 +385,13 @@ final class ClusterSimulation {
                         new SeededRandom(random.nextLong()),
                         Gateway.this,
                         Runnable::run);
-                registry = new SteppedRegistry(store, this, List.of(ALPHA), List.of(leases, this), Gateway.this::nanos);
+                registry = new SteppedRegistry(store, this, List.of(ALPHA), List.of(leases, this), Gateway.this);
                 exposedRevision = registry.registry().of(ALPHA).state().revision();
-                sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this::nanos);
+                sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this);
             }
 
             CompletableFuture<Boolean> heartbeat(NodeId node, long incarnation) {
-                lastContactAt.put(node, nanos());
+                lastContactAt.put(node, read());
                 return leases.renew(ALPHA, node, incarnation);
             }
 
@@ -412,7 +411,7 @@ final class ClusterSimulation {
             }
 
             private void requireRenewedByItsNode(Node node) {
-                long sinceContact = nanos() - Math.max(leasesFrom, lastContactAt.getOrDefault(node.id(), 0L));
+                long sinceContact = read() - Math.max(leasesFrom, lastContactAt.getOrDefault(node.id(), 0L));
                 leases.timeSinceHeartbeat(ALPHA, node.session())
                         .ifPresent(sinceHeartbeat -> require(
                                 sinceHeartbeat.toNanos() >= sinceContact,
@@ -435,7 +434,7 @@ final class ClusterSimulation {
             @Override
             public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
                 takeovers++;
-                leasesFrom = nanos() + ownership.credit().toNanos();
+                leasesFrom = read() + ownership.credit().toNanos();
                 branches.put(state.branches().current(), id);
                 logEvent(Gateway.this + " is promoted at revision " + state.revision());
             }
@@ -456,7 +455,7 @@ final class ClusterSimulation {
                 }
                 for (LogEntry entry : entries) {
                     if (entry.change() instanceof Change.NodeChanged changed) {
-                        lastContactAt.put(changed.node().id(), nanos());
+                        lastContactAt.put(changed.node().id(), read());
                     }
                     Committed committed = truth.get(entry.revision());
                     require(
@@ -612,7 +611,7 @@ final class ClusterSimulation {
         }
 
         @Override
-        public long nanos() {
+        public long read() {
             return (long) (now * clockRate);
         }
 

@@ -56,8 +56,8 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
                 random,
                 new EtcdStore.TimeSource() {
                     @Override
-                    public long nanos() {
-                        return clock.nanos();
+                    public long read() {
+                        return clock.read();
                     }
 
                     @Override
