@@ -32,6 +32,7 @@ import io.rollcall.server.limits.admission.AdmissionInterceptor;
 import io.rollcall.server.limits.admission.InboundBuffering;
 import io.rollcall.server.limits.admission.MethodTraffic;
 import io.rollcall.server.limits.admission.StandardServicesInterceptor;
+import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.liveness.RemoteLeases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.health.DirectMemoryAlarm;
@@ -52,6 +53,7 @@ import java.util.function.Predicate;
 final class NodePort {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
+    final LeaseRenewer renewer;
     final HeartbeatService heartbeats;
     final GatewayMetrics metrics;
     final DirectMemoryAlarm memory;
@@ -75,12 +77,15 @@ final class NodePort {
             Closer closer) {
         sockets = closer.register(SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), core.audit.access(), core.ticker));
-        heartbeats = new HeartbeatService(
-                parts.registry,
+        renewer = new LeaseRenewer(
                 parts.leases,
                 peers.<RemoteLeases>map(it ->
                                 new PeerLeases(it.links, parts.registry, core.serving::isServing, core.threads.lists))
                         .orElse(RemoteLeases.NONE),
+                core.threads.lists);
+        heartbeats = new HeartbeatService(
+                parts.registry,
+                renewer,
                 peers.map(it -> it.noOwnerRetry).orElse(NoOwnerRetry.NONE),
                 parts.duplicates,
                 core.threads.lists);
@@ -129,7 +134,7 @@ final class NodePort {
         return !core.isIsolated() && (namespace.isOwner() || canForward);
     }
 
-    private static BindableService gateway(
+    private BindableService gateway(
             GatewayConfig config,
             CoreComponents core,
             IdentityComponents identity,
@@ -140,6 +145,7 @@ final class NodePort {
                 new RegistryService(
                         parts.registry,
                         parts.leases,
+                        renewer,
                         config.settings(),
                         identity.quotas,
                         parts.lostBranches,

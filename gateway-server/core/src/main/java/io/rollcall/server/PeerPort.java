@@ -87,6 +87,7 @@ final class PeerPort {
                         new ForwardedHeartbeatService(
                                         parts.registry,
                                         parts.leases,
+                                        nodes.renewer,
                                         config.get(Setting.HEARTBEAT_INTERVAL).multipliedBy(2),
                                         core.threads.lists)
                                 .bindService(),
@@ -97,7 +98,8 @@ final class PeerPort {
         core.threads.repeat(
                 new SharedExecutors.PeriodicTask(() -> checkPeers(core.alarms, unreachableTimeout), CHECK_INTERVAL));
         core.threads.repeat(new SharedExecutors.PeriodicTask(
-                () -> peers.links.requestHeartbeatAges(parts.leases.remoteAges()::update),
+                () -> peers.links.requestHeartbeatAges(
+                        reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, parts.leases)),
                 HEARTBEAT_AGE_POLL_INTERVAL));
     }
 

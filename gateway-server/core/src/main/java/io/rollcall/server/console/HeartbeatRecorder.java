@@ -4,10 +4,10 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleReports.Heartbeats;
+import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
-import io.rollcall.server.registry.LeaseKeeper;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +38,7 @@ public final class HeartbeatRecorder {
      */
     private static final long DUPLICATE_TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final LeaseKeeper leases;
+    private final Leases leases;
     private final BiFunction<NamespaceName, NodeId, @Nullable Session> sessions;
     private final Ticker ticker;
     private final Clock clock;
@@ -74,10 +74,7 @@ public final class HeartbeatRecorder {
 
     /** @param sessions returns a node's current session, or null if the node is not registered */
     public HeartbeatRecorder(
-            LeaseKeeper leases,
-            BiFunction<NamespaceName, NodeId, @Nullable Session> sessions,
-            Ticker ticker,
-            Clock clock) {
+            Leases leases, BiFunction<NamespaceName, NodeId, @Nullable Session> sessions, Ticker ticker, Clock clock) {
         this.leases = leases;
         this.sessions = sessions;
         this.ticker = ticker;

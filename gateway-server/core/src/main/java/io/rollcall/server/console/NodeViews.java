@@ -3,9 +3,9 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleBackend.LeaderClaim;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LeaderClaims;
-import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import java.time.Clock;
@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** Converts the registry's nodes to the view objects that the console displays. */
-public record NodeViews(LeaseKeeper leases, LeaderClaims claims, Clock clock) {
+public record NodeViews(Leases leases, LeaderClaims claims, Clock clock) {
 
     NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
         Instant now = clock.instant();

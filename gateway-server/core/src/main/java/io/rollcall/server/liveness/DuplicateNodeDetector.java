@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  * <p>Only the {@value #MAX_TRACKED_NODES} most recently changed nodes of each namespace are tracked. Thread-safe.
  */
 public final class DuplicateNodeDetector implements RegistryListener {
-    public static final int EVIDENCE_THRESHOLD = 3;
+    static final int EVIDENCE_THRESHOLD = 3;
     static final int MAX_TRACKED_NODES = 1_024;
     private static final int MAX_LISTED_NODES = 5;
     private static final Duration MIN_WINDOW = Duration.ofMinutes(1);

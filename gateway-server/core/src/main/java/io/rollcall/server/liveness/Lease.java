@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * compare-and-set, so if a late heartbeat races with an expiry, exactly one of the two succeeds. This object's monitor
  * guards the queue of waiting heartbeats and is held only briefly; {@link #renew} never acquires it.
  */
-public final class Lease implements RenewableSession {
+final class Lease implements RenewableSession {
     private static final long ENDED = 1;
     private static final long SEALED = 2;
     private static final long STATE_MASK = ENDED | SEALED;
@@ -50,7 +50,7 @@ public final class Lease implements RenewableSession {
      * The maximum number of heartbeats that can wait while the lease's expiry is being committed. A client sends one
      * heartbeat at a time, but several can accumulate because the client retries whenever a call times out.
      */
-    public static final int MAX_WAITERS = 8;
+    static final int MAX_WAITERS = 8;
 
     private static final AtomicLongFieldUpdater<Lease> LAST_RENEWAL =
             AtomicLongFieldUpdater.newUpdater(Lease.class, "lastRenewal");
@@ -113,11 +113,11 @@ public final class Lease implements RenewableSession {
      */
     record BrokenStream(long lastHeartbeat, long at) {}
 
-    public Session session() {
+    Session session() {
         return session;
     }
 
-    public boolean hasEnded() {
+    boolean hasEnded() {
         return (lastRenewal & ENDED) != 0;
     }
 
@@ -181,7 +181,7 @@ public final class Lease implements RenewableSession {
      * the future completes later, on the thread that ends or unseals the lease. If more than {@value #MAX_WAITERS}
      * heartbeats are waiting, the oldest is refused.
      */
-    public CompletableFuture<Boolean> renewAsync(long now) {
+    CompletableFuture<Boolean> renewAsync(long now) {
         CompletableFuture<Boolean> renewed = new CompletableFuture<>();
         Waiter dropped = null;
         synchronized (this) {
@@ -208,7 +208,7 @@ public final class Lease implements RenewableSession {
      * Returns the nanoseconds since the last heartbeat, even if the lease is sealed or has ended. The result includes
      * time during which the gateway was paused, so use it only for display and not to decide on expiry.
      */
-    public long heartbeatAge(long now) {
+    long heartbeatAge(long now) {
         return Math.max(0, now - lastRenewal());
     }
 
@@ -216,7 +216,7 @@ public final class Lease implements RenewableSession {
      * Seals the lease if it is running and its last renewal time matches the predicate. Sealing blocks renewals while
      * the lease's expiry is being committed. Returns whether this call sealed the lease.
      */
-    public boolean sealIf(LongPredicate isOverdue) {
+    boolean sealIf(LongPredicate isOverdue) {
         long current = lastRenewal;
         while ((current & STATE_MASK) == 0) {
             if (!isOverdue.test(current)) {
@@ -235,7 +235,7 @@ public final class Lease implements RenewableSession {
      * Makes a sealed lease renewable again after its expiry failed to commit. Any heartbeats that were waiting for that
      * commit now count as renewals. Does nothing if the lease is not sealed.
      */
-    public void unseal() {
+    void unseal() {
         List<Waiter> pending;
         synchronized (this) {
             long sealed = lastRenewal;
@@ -256,7 +256,7 @@ public final class Lease implements RenewableSession {
      * Ends the lease once its expiry or the removal of its session has been committed. The futures of waiting
      * heartbeats complete with {@code false} (not renewed).
      */
-    public void end(long now) {
+    void end(long now) {
         List<Waiter> pending;
         synchronized (this) {
             endedAt = now;
@@ -312,7 +312,8 @@ public final class Lease implements RenewableSession {
      * Returns information about the most recent closure of this session's heartbeat stream. Returns null if no stream
      * has closed, or if the lease has been renewed since then.
      */
-    public @Nullable BrokenStream brokenStream() {
+    @Nullable
+    BrokenStream brokenStream() {
         BrokenStream broken = brokenStream;
         return broken != null && broken.lastHeartbeat() == lastRenewal() ? broken : null;
     }

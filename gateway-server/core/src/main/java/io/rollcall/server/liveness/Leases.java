@@ -5,9 +5,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Change;
-import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.LogEntry;
-import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
@@ -15,10 +13,10 @@ import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The registry's writer thread adds and removes leases as it commits changes, before any caller receives a reply.
- * Heartbeats and the {@link LeaseSweeper} only read the maps, so heartbeats of different nodes never contend for a
- * lock.
+ * The {@link LeaseRenewer} and the {@link LeaseSweeper} only read the maps, so heartbeats of different nodes never
+ * contend for a lock.
  */
-public final class Leases implements RegistryListener, LeaseKeeper {
+public final class Leases implements RegistryListener {
     private final Ticker ticker;
     private final Map<NamespaceName, NamespaceLeases> namespaces = new ConcurrentHashMap<>();
     private final RemoteHeartbeatAges remoteAges;
@@ -68,7 +66,7 @@ public final class Leases implements RegistryListener, LeaseKeeper {
         Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
         long extendedStart = now + ownership.credit().toNanos();
         state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
-        namespaces.put(namespace, new NamespaceLeases(leases, ownership, ticker, now));
+        namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
     }
 
     /** Discards the leases of a namespace when this gateway stops being its owner. The new owner creates new leases. */
@@ -113,16 +111,9 @@ public final class Leases implements RegistryListener, LeaseKeeper {
         }
     }
 
-    @Override
-    public CompletableFuture<Boolean> renew(NamespaceName namespace, NodeId node, long incarnationNumber) {
-        NamespaceLeases leases = namespaces.get(namespace);
-        return leases == null
-                ? CompletableFuture.failedFuture(NamespaceRegistry.notOwner())
-                : leases.renewAsync(leases.find(node, incarnationNumber), ticker.read());
-    }
-
     /** Returns the leases of a namespace, or null if this gateway is not its owner. */
-    public @Nullable NamespaceLeases find(NamespaceName namespace) {
+    @Nullable
+    NamespaceLeases find(NamespaceName namespace) {
         return namespaces.get(namespace);
     }
 
@@ -137,11 +128,14 @@ public final class Leases implements RegistryListener, LeaseKeeper {
     }
 
     /** Returns the current {@link Ticker} time. */
-    public long now() {
+    long now() {
         return ticker.read();
     }
 
-    @Override
+    /**
+     * Returns the time since the session's last heartbeat, even if its lease has expired. Returns empty if that time is
+     * not available, for example because another gateway owns the namespace.
+     */
     public Optional<Duration> timeSinceHeartbeat(NamespaceName namespace, Session session) {
         return Optional.ofNullable(namespaces.get(namespace))
                 .map(owned -> owned.byNode().get(session.node()))
@@ -149,7 +143,10 @@ public final class Leases implements RegistryListener, LeaseKeeper {
                 .map(lease -> Duration.ofNanos(lease.heartbeatAge(ticker.read())));
     }
 
-    @Override
+    /**
+     * Returns the time of the node's last heartbeat, for display. If that time is not available, it is estimated from
+     * the node's status: an active node is assumed to have just sent a heartbeat.
+     */
     public Instant lastSeen(NamespaceName namespace, Node node, Instant now) {
         NamespaceLeases owned = namespaces.get(namespace);
         Lease lease = owned == null ? null : owned.byNode().get(node.id());
@@ -182,10 +179,30 @@ public final class Leases implements RegistryListener, LeaseKeeper {
     }
 
     /**
+     * Returns, for each namespace that this gateway owns, the heartbeat ages above {@code healthyAge} of at most
+     * {@code maxNodes} live nodes. Scans all leases, which can take several milliseconds.
+     */
+    public Map<NamespaceName, Map<NodeId, Duration>> heartbeatAgesAbove(Duration healthyAge, int maxNodes) {
+        Map<NamespaceName, Map<NodeId, Duration>> byNamespace = new HashMap<>();
+        namespaces.forEach((namespace, owned) -> {
+            Map<NodeId, Duration> ages = new HashMap<>();
+            long now = ticker.read();
+            owned.byNode().forEach((node, lease) -> {
+                long age = lease.heartbeatAge(now);
+                if (!lease.hasEnded() && age > healthyAge.toNanos() && ages.size() < maxNodes) {
+                    ages.put(node, Duration.ofNanos(age));
+                }
+            });
+            byNamespace.put(namespace, ages);
+        });
+        return byNamespace;
+    }
+
+    /**
      * Returns a live view of a namespace's leases, which is empty unless this gateway is the owner. Leases may change
      * during iteration.
      */
-    public Iterable<Lease> all(NamespaceName namespace) {
+    Iterable<Lease> all(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);
         return owned == null ? List.of() : owned.byNode().values();
     }

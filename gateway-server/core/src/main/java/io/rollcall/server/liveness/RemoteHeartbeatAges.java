@@ -1,12 +1,9 @@
 package io.rollcall.server.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.peer.HeartbeatAgesReply;
-import io.rollcall.peer.NamespaceHeartbeatAges;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,25 +22,18 @@ public final class RemoteHeartbeatAges {
     /**
      * An owner's report on the unresponsive nodes of one namespace.
      *
-     * @param secondsByNode the seconds since each node's last heartbeat, by node id
+     * @param ages the time since each node's last heartbeat
      * @param receivedAt the monotonic time at which the report arrived
      */
-    private record Report(Map<Integer, Integer> secondsByNode, long receivedAt) {}
+    private record Report(Map<NodeId, Duration> ages, long receivedAt) {}
 
     RemoteHeartbeatAges(Ticker ticker) {
         this.ticker = ticker;
     }
 
-    /** Stores the heartbeat ages that a peer gateway reported for the namespaces that it owns. */
-    public void update(HeartbeatAgesReply reply) {
-        long now = ticker.read();
-        for (NamespaceHeartbeatAges ages : reply.getNamespacesList()) {
-            Map<Integer, Integer> secondsByNode = new HashMap<>();
-            for (int i = 0; i < Math.min(ages.getNodeIdsCount(), ages.getSecondsCount()); i++) {
-                secondsByNode.put(ages.getNodeIds(i), ages.getSeconds(i));
-            }
-            namespaces.put(new NamespaceName(ages.getNamespace()), new Report(secondsByNode, now));
-        }
+    /** Stores the heartbeat ages that a namespace's owner has just reported. */
+    public void update(NamespaceName namespace, Map<NodeId, Duration> ages) {
+        namespaces.put(namespace, new Report(ages, ticker.read()));
     }
 
     /**
@@ -55,7 +45,6 @@ public final class RemoteHeartbeatAges {
         long age = report == null ? 0 : ticker.read() - report.receivedAt();
         return report == null || age > MAX_REPORT_AGE.toNanos()
                 ? Optional.empty()
-                : Optional.ofNullable(report.secondsByNode().get(node.value()))
-                        .map(seconds -> Duration.ofSeconds(seconds).plusNanos(age));
+                : Optional.ofNullable(report.ages().get(node)).map(reported -> reported.plusNanos(age));
     }
 }

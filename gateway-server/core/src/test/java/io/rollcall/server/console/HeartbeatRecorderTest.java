@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Node;
@@ -65,7 +66,7 @@ class HeartbeatRecorderTest {
     }
 
     private void sendHeartbeat() {
-        assertThat(leases.renew(ALPHA, NODE_1, 11)).isCompletedWithValue(true);
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11)).isCompletedWithValue(true);
     }
 
     private void advance(Duration time) {

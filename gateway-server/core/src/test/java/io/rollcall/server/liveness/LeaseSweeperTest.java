@@ -65,7 +65,7 @@ class LeaseSweeperTest {
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(1));
         assertThat(status()).isEqualTo("suspected");
-        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
         sweepAfter(Duration.ZERO);
         assertThat(status()).isEqualTo("active");
     }
@@ -76,10 +76,10 @@ class LeaseSweeperTest {
         assertThat(status()).isEqualTo("suspected");
         sweepAfter(Duration.ofMillis(1));
         assertThat(status()).isEqualTo("failed");
-        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isFalse();
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isFalse();
         Registrations.register(registry.of(ALPHA), 1, 12);
         assertThat(status()).isEqualTo("active");
-        assertThat(leases.renew(ALPHA, NODE_1, 12).join()).isTrue();
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 12).join()).isTrue();
     }
 
     @Test
@@ -96,7 +96,7 @@ class LeaseSweeperTest {
         for (int i = 0; i < 100; i++) {
             sweepAfter(Duration.ofSeconds(20));
             assertThat(status()).isEqualTo("active");
-            assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
+            assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
         }
     }
 
@@ -142,9 +142,9 @@ class LeaseSweeperTest {
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         store.awaitHeldCommit();
-        CompletableFuture<Boolean> first = leases.renew(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> first = TestLease.renew(leases, ALPHA, NODE_1, 11);
         ticker.advance(Duration.ofMillis(100));
-        CompletableFuture<Boolean> second = leases.renew(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> second = TestLease.renew(leases, ALPHA, NODE_1, 11);
         assertThat(first).as("the outcome of the expiry is still pending").isNotDone();
         assertThat(leases.find(ALPHA).find(NODE_1, 11).hasEnded()).isFalse();
         store.setFailing(true);
@@ -168,7 +168,7 @@ class LeaseSweeperTest {
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         store.awaitHeldCommit();
-        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> heartbeat = TestLease.renew(leases, ALPHA, NODE_1, 11);
         assertThat(heartbeat).isNotDone();
         store.releaseHeldCommit();
         assertThat(heartbeat.join()).isFalse();
@@ -190,7 +190,7 @@ class LeaseSweeperTest {
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         assertThat(lease.isSealed()).isTrue();
-        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> heartbeat = TestLease.renew(leases, ALPHA, NODE_1, 11);
         store.releaseHeldCommit();
         other.join();
         removed.join();
@@ -211,7 +211,7 @@ class LeaseSweeperTest {
         ticker.advance(Duration.ofSeconds(1));
         sweeper.sweep();
         store.awaitHeldCommit();
-        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> heartbeat = TestLease.renew(leases, ALPHA, NODE_1, 11);
         registry.unserve(ALPHA);
         store.releaseHeldCommit();
         assertThat(heartbeat).succeedsWithin(Eventually.TIMEOUT).isEqualTo(false);
@@ -226,7 +226,7 @@ class LeaseSweeperTest {
         sweepAfter(Duration.ofSeconds(20));
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
         assertThat(lease.sealIf(heartbeat -> true)).isTrue();
-        CompletableFuture<Boolean> heartbeat = leases.renew(ALPHA, NODE_1, 11);
+        CompletableFuture<Boolean> heartbeat = TestLease.renew(leases, ALPHA, NODE_1, 11);
         sweepAfter(Duration.ofSeconds(1));
         assertThat(heartbeat.join()).isTrue();
         assertThat(status()).isEqualTo("active");
@@ -255,9 +255,10 @@ class LeaseSweeperTest {
     @Test
     void t1_nodesThatRenewBeforeTheirBatchIsSubmitted_areNotSuspected() {
         blockFirstBatchOfSuspicions();
-        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
         for (int node = 2; node <= 300; node++) {
-            assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
+            assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node).join())
+                    .isTrue();
         }
         store.releaseHeldCommit();
         await().until(() -> registry.of(ALPHA).state().suspected() == NamespaceSweep.MAX_BATCH_SIZE);
@@ -295,13 +296,14 @@ class LeaseSweeperTest {
         }
         sweepAfter(Duration.ofSeconds(60));
         for (int node = 101; node <= 600; node++) {
-            assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
+            assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node).join())
+                    .isTrue();
         }
         store.setFailing(true);
         ticker.advance(Duration.ofMillis(1));
         sweeper.sweep();
         for (int node : List.of(2, 100)) {
-            assertThat(leases.renew(ALPHA, NodeId.of(node), node))
+            assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node))
                     .succeedsWithin(Eventually.TIMEOUT)
                     .isEqualTo(true);
         }
@@ -321,7 +323,7 @@ class LeaseSweeperTest {
         assertThat(status()).isEqualTo("suspected");
         sweepAfter(Duration.ofSeconds(5));
         assertThat(status()).as("only a heartbeat clears the suspicion").isEqualTo("suspected");
-        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
         sweepAfter(Duration.ofSeconds(1));
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(5));
@@ -344,7 +346,7 @@ class LeaseSweeperTest {
         long before = registry.of(ALPHA).state().revision();
         breakStream();
         sweepAfter(Duration.ofSeconds(1));
-        assertThat(leases.renew(ALPHA, NODE_1, 11).join()).isTrue();
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
         sweepAfter(Duration.ofSeconds(10));
         assertThat(registry.of(ALPHA).state().revision()).isEqualTo(before);
     }

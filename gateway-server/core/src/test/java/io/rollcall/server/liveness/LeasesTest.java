@@ -3,8 +3,6 @@ package io.rollcall.server.liveness;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.peer.HeartbeatAgesReply;
-import io.rollcall.peer.NamespaceHeartbeatAges;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -20,6 +18,7 @@ import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,13 +162,7 @@ class LeasesTest {
                 active.revision());
         assertThat(leases.lastSeen(ALPHA, suspected, now)).isEqualTo(now.minusSeconds(30));
 
-        leases.remoteAges()
-                .update(HeartbeatAgesReply.newBuilder()
-                        .addNamespaces(NamespaceHeartbeatAges.newBuilder()
-                                .setNamespace("alpha")
-                                .addNodeIds(1)
-                                .addSeconds(45))
-                        .build());
+        leases.remoteAges().update(ALPHA, Map.of(NODE_1, Duration.ofSeconds(45)));
         ticker.advance(Duration.ofSeconds(2));
         assertThat(leases.lastSeen(ALPHA, suspected, now))
                 .as("derived from the owner's report")
@@ -205,8 +198,8 @@ class LeasesTest {
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining("does not currently own the namespace");
-        assertThat(leases.find(ALPHA).tryRenew(lease(NODE_1, 11), ticker.read()))
-                .isFalse();
+        assertThat(TestLease.renewer(leases).tryRenew(ALPHA, NODE_1, 11, ticker.read()))
+                .isNull();
     }
 
     @Test
@@ -241,7 +234,7 @@ class LeasesTest {
     }
 
     private CompletableFuture<Boolean> renew(NodeId node, long incarnation) {
-        return leases.renew(ALPHA, node, incarnation);
+        return TestLease.renew(leases, ALPHA, node, incarnation);
     }
 
     private Lease lease(NodeId node, long incarnation) {

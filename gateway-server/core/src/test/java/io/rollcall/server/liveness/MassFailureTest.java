@@ -94,7 +94,8 @@ class MassFailureTest {
                 .filter(node -> status(node).equals("suspected"))
                 .findFirst()
                 .orElseThrow();
-        assertThat(leases.renew(ALPHA, NodeId.of(recovering), recovering).join())
+        assertThat(TestLease.renew(leases, ALPHA, NodeId.of(recovering), recovering)
+                        .join())
                 .isTrue();
         runSeconds(1, 13);
         assertThat(status(recovering)).isEqualTo("active");
@@ -130,7 +131,8 @@ class MassFailureTest {
     void t5_aMassFailure_isDetected_despiteStaggeredHeartbeats() {
         for (int node = 1; node <= 10; node++) {
             runSeconds(1, 13);
-            assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
+            assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node).join())
+                    .isTrue();
         }
         runSeconds(51, 13);
         assertThat(sweeper.massFailure(ALPHA)).hasValueSatisfying(failure -> assertThat(failure.unresponsive())
@@ -171,7 +173,8 @@ class MassFailureTest {
     void t5_theNodeWithTheOldestHeartbeat_expiresFirst() {
         for (int node = 12; node >= 1; node--) {
             ticker.advance(Duration.ofMillis(1));
-            assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
+            assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node).join())
+                    .isTrue();
         }
         runSeconds(59, 13);
         for (int node = 12; node >= 10; node--) {
@@ -210,7 +213,8 @@ class MassFailureTest {
         for (int i = 0; i < count; i++) {
             ticker.advance(Duration.ofSeconds(1));
             for (int node = firstHealthyNode; node <= 40; node++) {
-                assertThat(leases.renew(ALPHA, NodeId.of(node), node).join()).isTrue();
+                assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node).join())
+                        .isTrue();
             }
             sweeper.sweep();
             for (NamespaceName name : List.of(ALPHA, BETA)) {

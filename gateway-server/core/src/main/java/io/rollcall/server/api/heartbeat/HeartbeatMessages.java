@@ -41,11 +41,6 @@ final class HeartbeatMessages {
         private volatile @Nullable Acknowledgement latest;
     }
 
-    /** @param renewed whether the heartbeat renewed a lease */
-    HeartbeatResponse reply(NamespaceName namespace, NodeId id, long incarnationNumber, boolean renewed) {
-        return renewed ? acknowledged(namespace) : notFound(namespace, id, incarnationNumber);
-    }
-
     HeartbeatResponse acknowledged(NamespaceName namespace) {
         NamespaceState state = registry.of(namespace).state();
         Acknowledgements entry = acknowledgements.get(namespace);

@@ -4,11 +4,9 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.NoOwnerRetry;
-import io.rollcall.server.liveness.Lease;
+import io.rollcall.server.liveness.LeaseRenewer;
+import io.rollcall.server.liveness.LeaseRenewer.Renewal;
 import io.rollcall.server.liveness.LeaseSweeper;
-import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.liveness.NamespaceLeases;
-import io.rollcall.server.liveness.RemoteLeases;
 import io.rollcall.server.liveness.RenewableSession;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.v1.HeartbeatRequest;
@@ -33,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private final Caller caller;
-    private final Leases leases;
-    private final RemoteLeases remoteLeases;
+    private final LeaseRenewer renewer;
     private final NoOwnerRetry retry;
     private final HeartbeatMessages messages;
     private final ServerCallStreamObserver<HeartbeatResponse> reply;
@@ -58,32 +55,28 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
 
     private KeepAliveService(
             Caller caller,
-            Leases leases,
-            RemoteLeases remoteLeases,
+            LeaseRenewer renewer,
             NoOwnerRetry retry,
             HeartbeatMessages messages,
             ServerCallStreamObserver<HeartbeatResponse> reply,
             Executor deferredExecutor) {
         this.caller = caller;
-        this.leases = leases;
-        this.remoteLeases = remoteLeases;
+        this.renewer = renewer;
         this.retry = retry;
         this.messages = messages;
         this.reply = reply;
         this.deferredExecutor = deferredExecutor;
     }
 
-    /** @param deferredExecutor the executor that sends a reply if the heartbeat's outcome was not known immediately */
+    /** @param deferredExecutor the executor that fails the stream if a heartbeat is refused after a delay */
     static KeepAliveService open(
             Caller caller,
-            Leases leases,
-            RemoteLeases remoteLeases,
+            LeaseRenewer renewer,
             NoOwnerRetry retry,
             HeartbeatMessages messages,
             ServerCallStreamObserver<HeartbeatResponse> reply,
             Executor deferredExecutor) {
-        KeepAliveService stream =
-                new KeepAliveService(caller, leases, remoteLeases, retry, messages, reply, deferredExecutor);
+        KeepAliveService stream = new KeepAliveService(caller, renewer, retry, messages, reply, deferredExecutor);
         reply.disableAutoRequest();
         reply.setOnReadyHandler(stream::onReplySent);
         reply.setOnCancelHandler(stream::onStreamClosed);
@@ -95,17 +88,14 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     @Override
     public void onNext(HeartbeatRequest request) {
         NodeId id = NodeId.of(request.getNodeId());
-        NamespaceLeases namespaceLeases = leases.find(caller.namespace());
-        if (namespaceLeases != null) {
-            Lease lease = namespaceLeases.find(id, request.getIncarnation());
-            long now = leases.now();
-            if (lease != null && namespaceLeases.tryRenew(lease, now)) {
-                acknowledge(lease, now);
-                return;
-            }
+        long now = renewer.now();
+        RenewableSession session = renewer.tryRenew(caller.namespace(), id, request.getIncarnation(), now);
+        if (session != null) {
+            acknowledge(session, now);
+            return;
         }
         isOutcomePending = true;
-        CompletableFuture<Optional<Renewal>> outcome = retry.execute(() -> renew(id, request.getIncarnation()));
+        CompletableFuture<Optional<Renewal>> outcome = retry.execute(() -> renewIfOpen(id, request.getIncarnation()));
         // If the outcome is not known yet, another thread will complete the future. That thread may hold another
         // stream's lock, so use the executor to send the error if the heartbeat is refused.
         Executor refusalExecutor = outcome.isDone() ? Runnable::run : deferredExecutor;
@@ -118,35 +108,18 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         });
     }
 
-    /** A successful renewal of a session's lease, and the time of the renewal on the monotonic clock. */
-    private record Renewal(RenewableSession session, long at) {}
-
     /**
-     * Renews the lease locally if this gateway owns the namespace, and otherwise forwards the heartbeat to the owner.
-     * Ownership is checked on each attempt, because the owner may change between retries.
+     * Makes one attempt to renew the lease, unless the stream has closed. The caller's credentials may have been
+     * revoked while this heartbeat was waiting to be retried (I2).
      */
-    private CompletableFuture<Optional<Renewal>> renew(NodeId id, long incarnationNumber) {
-        if (isClosed) {
-            // Do not renew the lease if the stream has closed. The caller's credentials may have been revoked while
-            // this heartbeat was waiting to be retried (I2).
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        long now = leases.now();
-        NamespaceLeases namespaceLeases = leases.find(caller.namespace());
-        if (namespaceLeases == null) {
-            return remoteLeases
-                    .renew(caller.namespace(), id, incarnationNumber)
-                    .thenApply(session -> session.map(it -> new Renewal(it, now)));
-        }
-        Optional<Lease> lease = Optional.ofNullable(namespaceLeases.find(id, incarnationNumber));
-        CompletableFuture<Boolean> outcome = namespaceLeases.renewAsync(lease.orElse(null), now);
-        return outcome.thenApplyAsync(
-                renewed -> lease.filter(it -> renewed).map(it -> new Renewal(it, now)),
-                outcome.isDone() ? Runnable::run : deferredExecutor); // keep this work off the registry's writer thread
+    private CompletableFuture<Optional<Renewal>> renewIfOpen(NodeId id, long incarnationNumber) {
+        return isClosed
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : renewer.renew(caller.namespace(), id, incarnationNumber);
     }
 
-    private void acknowledge(Lease lease, long now) {
-        lastSession = lease;
+    private void acknowledge(RenewableSession session, long now) {
+        lastSession = session;
         lastRenewedAt = now;
         reply.onNext(messages.acknowledged(caller.namespace()));
         isReplyQueued = !reply.isReady();
@@ -231,7 +204,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         RenewableSession session = lastSession;
         lastSession = null;
         if (session != null) {
-            session.recordBrokenStream(lastRenewedAt, leases.now());
+            session.recordBrokenStream(lastRenewedAt, renewer.now());
         }
     }
 }

@@ -5,11 +5,11 @@ import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.DeferredRefusal;
 import io.rollcall.server.error.Replies;
+import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LeaderClaims;
-import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RateLimitedCommand;
@@ -29,7 +29,7 @@ public final class LeaderService {
     private final Clock clock;
 
     /** @param claims records each node's most recent leader report */
-    public LeaderService(Registry registry, LeaseKeeper leases, LeaderClaims claims, Clock clock) {
+    public LeaderService(Registry registry, Leases leases, LeaderClaims claims, Clock clock) {
         this.registry = registry;
         this.claims = claims;
         this.messages = new RegistryMessages(leases, clock);

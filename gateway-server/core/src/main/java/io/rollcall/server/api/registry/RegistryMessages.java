@@ -1,12 +1,12 @@
 package io.rollcall.server.api.registry;
 
 import io.rollcall.server.leader.LeaderRegister;
+import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
-import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.v1.BootstrapState;
@@ -30,10 +30,10 @@ public final class RegistryMessages {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final LeaseKeeper leases;
+    private final Leases leases;
     private final Clock clock;
 
-    public RegistryMessages(LeaseKeeper leases, Clock clock) {
+    public RegistryMessages(Leases leases, Clock clock) {
         this.leases = leases;
         this.clock = clock;
     }

@@ -11,10 +11,11 @@ import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.Replies;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.admission.ReadCost;
+import io.rollcall.server.liveness.LeaseRenewer;
+import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Command;
-import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeDetails;
@@ -58,7 +59,7 @@ public final class RegistryService {
     static final int MAX_INLINE_NODES = 1_024;
 
     private final Registry registry;
-    private final LeaseKeeper leases;
+    private final LeaseRenewer renewer;
     private final Settings settings;
     private final NamespaceQuotas quotas;
     private final LostBranchDetector lostBranches;
@@ -75,7 +76,8 @@ public final class RegistryService {
      */
     public RegistryService(
             Registry registry,
-            LeaseKeeper leases,
+            Leases leases,
+            LeaseRenewer renewer,
             Settings settings,
             NamespaceQuotas quotas,
             LostBranchDetector lostBranches,
@@ -83,7 +85,7 @@ public final class RegistryService {
             Clock clock,
             Ticker ticker) {
         this.registry = registry;
-        this.leases = leases;
+        this.renewer = renewer;
         this.settings = settings;
         this.quotas = quotas;
         this.lostBranches = lostBranches;
@@ -113,8 +115,8 @@ public final class RegistryService {
         CompletableFuture<RegisterNode.Registration> registered = registry.of(namespace)
                 .submit(CurrentCall.identity(), command)
                 // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
-                .thenCompose(registration -> leases.renew(namespace, id, request.getIncarnation())
-                        .thenApply(isLeaseValid -> requireLive(registration, isLeaseValid)));
+                .thenCompose(registration -> renewer.renewAsOwner(namespace, id, request.getIncarnation())
+                        .thenApply(renewal -> requireLive(registration, renewal.isPresent())));
         ReadCost cost = ReadCost.current();
         Function<RegisterNode.Registration, EncodedReply> toReply =
                 registration -> registrationReply(namespace, registration, limit, cost);

@@ -11,8 +11,8 @@ import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.LeaseKeeper;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
@@ -31,12 +31,7 @@ public final class WatchService {
     private final WatchMessages.Shared shared;
 
     public WatchService(
-            Registry registry,
-            Feed feed,
-            LostBranchDetector lostBranches,
-            LeaseKeeper leases,
-            Clock clock,
-            Ticker ticker) {
+            Registry registry, Feed feed, LostBranchDetector lostBranches, Leases leases, Clock clock, Ticker ticker) {
         this.registry = registry;
         this.feed = feed;
         this.lostBranches = lostBranches;

@@ -12,14 +12,15 @@ import io.rollcall.peer.HeartbeatOutcomes;
 import io.rollcall.peer.NamespaceHeartbeatAges;
 import io.rollcall.peer.PeerServiceGrpc.PeerServiceImplBase;
 import io.rollcall.server.error.Replies;
-import io.rollcall.server.liveness.Lease;
+import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.liveness.NamespaceLeases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
 
     private final Registry registry;
     private final Leases leases;
+    private final LeaseRenewer renewer;
     private final Duration healthyHeartbeatAge;
     private final Executor workers;
 
@@ -49,9 +51,11 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
      *     nodes that exceed this limit are reported to peer gateways
      * @param workers the executor that scans all leases to build that report, which can take several milliseconds
      */
-    public ForwardedHeartbeatService(Registry registry, Leases leases, Duration healthyHeartbeatAge, Executor workers) {
+    public ForwardedHeartbeatService(
+            Registry registry, Leases leases, LeaseRenewer renewer, Duration healthyHeartbeatAge, Executor workers) {
         this.registry = registry;
         this.leases = leases;
+        this.renewer = renewer;
         this.healthyHeartbeatAge = healthyHeartbeatAge;
         this.workers = workers;
     }
@@ -96,13 +100,11 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
         }
 
         private void recordBrokenStream(BrokenStream stream) {
-            NamespaceLeases namespaceLeases = leases.find(new NamespaceName(stream.getNamespace()));
-            Lease lease = namespaceLeases == null
-                    ? null
-                    : namespaceLeases.find(NodeId.of(stream.getNodeId()), stream.getIncarnation());
-            if (lease != null) {
-                lease.recordBrokenStream(stream.getReceivedAt(), leases.now());
-            }
+            renewer.recordBrokenStream(
+                    new NamespaceName(stream.getNamespace()),
+                    NodeId.of(stream.getNodeId()),
+                    stream.getIncarnation(),
+                    stream.getReceivedAt());
         }
 
         @Override
@@ -128,50 +130,37 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     }
 
     private HeartbeatAgesReply heartbeatAges() {
-        HeartbeatAgesReply.Builder all = HeartbeatAgesReply.newBuilder();
-        for (NamespaceRegistry namespace : registry.all()) {
-            if (leases.find(namespace.name()) != null) {
-                all.addNamespaces(heartbeatAges(namespace.name()));
-            }
-        }
-        return all.build();
+        HeartbeatAgesReply.Builder reply = HeartbeatAgesReply.newBuilder();
+        leases.heartbeatAgesAbove(healthyHeartbeatAge, MAX_REPORTED_NODES).forEach((namespace, ages) -> {
+            NamespaceHeartbeatAges.Builder report = reply.addNamespacesBuilder().setNamespace(namespace.value());
+            ages.forEach((node, age) -> report.addNodeIds(node.value()).addSeconds((int) age.toSeconds()));
+        });
+        return reply.build();
     }
 
-    private NamespaceHeartbeatAges heartbeatAges(NamespaceName namespace) {
-        NamespaceHeartbeatAges.Builder ages =
-                NamespaceHeartbeatAges.newBuilder().setNamespace(namespace.value());
-        long now = leases.now();
-        for (Lease lease : leases.all(namespace)) {
-            long age = lease.heartbeatAge(now);
-            if (!lease.hasEnded()
-                    && age > healthyHeartbeatAge.toNanos()
-                    && ages.getNodeIdsCount() < MAX_REPORTED_NODES) {
-                ages.addNodeIds(lease.session().node().value())
-                        .addSeconds((int) Duration.ofNanos(age).toSeconds());
+    /** Stores the heartbeat ages with which a peer gateway replied to {@link #heartbeatAges}. */
+    public static void storeHeartbeatAges(HeartbeatAgesReply reply, Leases leases) {
+        for (NamespaceHeartbeatAges report : reply.getNamespacesList()) {
+            Map<NodeId, Duration> ages = new HashMap<>();
+            for (int i = 0; i < Math.min(report.getNodeIdsCount(), report.getSecondsCount()); i++) {
+                ages.put(NodeId.of(report.getNodeIds(i)), Duration.ofSeconds(report.getSeconds(i)));
             }
+            leases.remoteAges().update(new NamespaceName(report.getNamespace()), ages);
         }
-        return ages.build();
     }
 
+    /** Renews a lease. If the renewal is refused, the outcome is unspecified, so that the peer retries. */
     private CompletableFuture<HeartbeatOutcome> renew(ForwardedHeartbeat heartbeat) {
         NamespaceName namespace = new NamespaceName(heartbeat.getNamespace());
-        HeartbeatOutcome.Builder outcome = HeartbeatOutcome.newBuilder().setNumber(heartbeat.getNumber());
-        NamespaceLeases namespaceLeases = leases.find(namespace);
-        if (namespaceLeases == null) {
-            return CompletableFuture.completedFuture(outcome.build());
-        }
-        long now = leases.now();
-        Lease lease = namespaceLeases.find(NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation());
-        return namespaceLeases
-                .renewAsync(lease, now)
-                .thenApply(renewed -> outcome.setOutcome(renewed ? Outcome.OUTCOME_ACCEPTED : Outcome.OUTCOME_NOT_FOUND)
-                        .setReceivedAt(now)
+        return renewer.renewAsOwner(namespace, NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation())
+                .thenApply(renewal -> HeartbeatOutcome.newBuilder()
+                        .setOutcome(renewal.isPresent() ? Outcome.OUTCOME_ACCEPTED : Outcome.OUTCOME_NOT_FOUND)
+                        .setReceivedAt(renewal.isPresent() ? renewal.get().at() : 0)
                         .setRevision(registry.find(namespace)
                                 .map(NamespaceRegistry::state)
                                 .map(state -> state.revision())
-                                .orElse(0L))
-                        .build())
-                .exceptionally(refused ->
-                        outcome.clear().setNumber(heartbeat.getNumber()).build());
+                                .orElse(0L)))
+                .exceptionally(refused -> HeartbeatOutcome.newBuilder())
+                .thenApply(outcome -> outcome.setNumber(heartbeat.getNumber()).build());
     }
 }

@@ -9,9 +9,10 @@ import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
-import io.rollcall.server.liveness.Lease;
+import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
@@ -55,7 +56,11 @@ class HeartbeatServiceTest {
                 Clock.systemUTC(),
                 System::nanoTime);
         service = new HeartbeatService(
-                registry, leases, RemoteLeases.NONE, NoOwnerRetry.NONE, duplicates, deferredTasks::add);
+                registry,
+                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
+                NoOwnerRetry.NONE,
+                duplicates,
+                deferredTasks::add);
         Registrations.register(registry.of(ALPHA), 1, 11);
     }
 
@@ -69,7 +74,7 @@ class HeartbeatServiceTest {
         ticker.advance(Duration.ofSeconds(5));
         sendHeartbeat(11);
         assertThat(client.received).containsExactly("acknowledged", "completed");
-        assertThat(lease().heartbeatAge(ticker.read())).isZero();
+        assertThat(lease().heartbeatAge()).isZero();
     }
 
     @Test
@@ -90,11 +95,11 @@ class HeartbeatServiceTest {
 
     @Test
     void t2_aHeartbeatForASealedLease_getsNotFound_onceTheLeaseExpires() {
-        Lease sealed = lease();
-        sealed.sealIf(renewedAt -> true);
+        TestLease sealed = lease();
+        sealed.seal();
         sendHeartbeat(11);
         assertThat(client.received).isEmpty();
-        sealed.end(ticker.read());
+        sealed.end();
         assertThat(client.received).as("no reply is sent on the writer thread").isEmpty();
         runDeferredTasks();
         assertThat(client.received).containsExactly("not_found", "completed");
@@ -102,13 +107,13 @@ class HeartbeatServiceTest {
 
     @Test
     void d2_aHeartbeatForASealedLease_isAcknowledged_onceTheLeaseIsUnsealed() {
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         ticker.advance(Duration.ofSeconds(5));
         sendHeartbeat(11);
         lease().unseal();
         runDeferredTasks();
         assertThat(client.received).containsExactly("acknowledged", "completed");
-        assertThat(lease().heartbeatAge(ticker.read())).isZero();
+        assertThat(lease().heartbeatAge()).isZero();
     }
 
     /**
@@ -117,7 +122,7 @@ class HeartbeatServiceTest {
      */
     @Test
     void aHeartbeatOfAReplacedSession_getsTheReason_andIsEvidenceOfADuplicate() {
-        for (int incarnation = 12; incarnation < 12 + DuplicateNodeDetector.EVIDENCE_THRESHOLD; incarnation++) {
+        for (int incarnation = 12; incarnation < 12 + TestLease.DUPLICATE_THRESHOLD; incarnation++) {
             duplicates.check();
             assertThat(alarms.all()).isEmpty();
             Registrations.register(registry.of(ALPHA), 1, incarnation);
@@ -146,8 +151,8 @@ class HeartbeatServiceTest {
         deferredTasks.clear();
     }
 
-    private Lease lease() {
-        return leases.find(ALPHA).find(NODE_1, 11);
+    private TestLease lease() {
+        return new TestLease(leases, ALPHA, NODE_1, 11);
     }
 
     /** Records the replies and the completion of a call. */

@@ -6,9 +6,10 @@ import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.ManualNoOwnerRetry;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
-import io.rollcall.server.liveness.Lease;
+import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -57,8 +58,7 @@ class KeepAliveServiceTest {
     private void open(NoOwnerRetry retry) {
         stream = KeepAliveService.open(
                 new Caller.NodeCaller(ALPHA, NODE_1),
-                leases,
-                RemoteLeases.NONE,
+                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
                 retry,
                 new HeartbeatMessages(
                         registry,
@@ -77,7 +77,7 @@ class KeepAliveServiceTest {
     void aHeartbeat_renewsTheLease_andIsAcknowledged() {
         ticker.advance(Duration.ofSeconds(5));
         stream.onNext(heartbeat(1, 11));
-        assertThat(lease().heartbeatAge(ticker.read())).isZero();
+        assertThat(lease().heartbeatAge()).isZero();
         assertThat(client.responses).singleElement().satisfies(response -> {
             assertThat(response.getStatus()).isEqualTo("acknowledged");
             assertThat(response.getRevision())
@@ -97,7 +97,7 @@ class KeepAliveServiceTest {
         leases.promoted(ALPHA, registry.of(ALPHA).state(), new TestOwnership(Duration.ZERO));
         ticker.advance(Duration.ofSeconds(1));
         retry.runDueRetries();
-        assertThat(lease().heartbeatAge(ticker.read())).isPositive();
+        assertThat(lease().heartbeatAge()).isPositive();
         assertThat(client.responses).isEmpty();
     }
 
@@ -150,28 +150,28 @@ class KeepAliveServiceTest {
                 () -> stream.onCompleted())) {
             ticker.advance(Duration.ofSeconds(1));
             stream.onNext(heartbeat(1, 11));
-            assertThat(lease().brokenStream()).isNull();
+            assertThat(lease().hasBrokenStream()).isFalse();
             end.run();
-            assertThat(lease().brokenStream()).isNotNull();
+            assertThat(lease().hasBrokenStream()).isTrue();
         }
     }
 
     @Test
     void aStreamWithoutAnAcknowledgedHeartbeat_isNotRecordedAsBroken() {
         client.cancel();
-        assertThat(lease().brokenStream()).isNull();
+        assertThat(lease().hasBrokenStream()).isFalse();
     }
 
     @Test
     void t2_aHeartbeatForASealedLease_getsNotFound_onceTheLeaseExpires() {
-        Lease sealed = lease();
-        sealed.sealIf(renewedAt -> true);
+        TestLease sealed = lease();
+        sealed.seal();
         stream.onNext(heartbeat(1, 11));
         assertThat(client.responses).isEmpty();
         assertThat(client.requested)
                 .as("no heartbeat is requested while the reply is deferred")
                 .isEqualTo(1);
-        sealed.end(ticker.read());
+        sealed.end();
         assertThat(client.responses).as("no reply is sent on the writer thread").isEmpty();
         runDeferredTasks();
         assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
@@ -181,13 +181,13 @@ class KeepAliveServiceTest {
 
     @Test
     void d2_aHeartbeatForALeaseThatIsUnsealed_isAcknowledged_andTheStreamContinues() {
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         ticker.advance(Duration.ofSeconds(5));
         stream.onNext(heartbeat(1, 11));
         client.isReading = false;
         lease().unseal();
         runDeferredTasks();
-        assertThat(lease().heartbeatAge(ticker.read())).isZero();
+        assertThat(lease().heartbeatAge()).isZero();
         assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
                 .isEqualTo("acknowledged"));
         assertThat(client.requested)
@@ -198,7 +198,7 @@ class KeepAliveServiceTest {
         stream.onNext(heartbeat(1, 11));
         assertThat(client.responses).hasSize(2);
         assertThat(client.requested).isEqualTo(3);
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         stream.onNext(heartbeat(1, 11));
         lease().unseal();
         runDeferredTasks();
@@ -209,19 +209,19 @@ class KeepAliveServiceTest {
 
     @Test
     void aStreamThatBreaksDuringAPendingHeartbeat_isRecorded_ifTheRenewalSucceeds() {
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         ticker.advance(Duration.ofSeconds(5));
         stream.onNext(heartbeat(1, 11));
         client.cancel();
         lease().unseal();
         runDeferredTasks();
         assertThat(client.responses).isEmpty();
-        assertThat(lease().brokenStream()).isNotNull();
+        assertThat(lease().hasBrokenStream()).isTrue();
     }
 
     @Test
     void aClientThatHalfCloses_stillReceivesTheDeferredReply() {
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         stream.onNext(heartbeat(1, 11));
         stream.onCompleted();
         assertThat(client.isCompleted).isFalse();
@@ -229,16 +229,14 @@ class KeepAliveServiceTest {
         runDeferredTasks();
         assertThat(client.responses).hasSize(1);
         assertThat(client.isCompleted).isTrue();
-        assertThat(lease().brokenStream()).isNotNull();
+        assertThat(lease().hasBrokenStream()).isTrue();
     }
 
     @Test
     void aDroppedPendingHeartbeat_failsTheStream() {
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         stream.onNext(heartbeat(1, 11));
-        for (int i = 0; i < Lease.MAX_WAITERS; i++) {
-            lease().renewAsync(ticker.read());
-        }
+        lease().displaceWaitingHeartbeats();
         runDeferredTasks();
         assertThat(client.responses).isEmpty();
         assertThat(client.failures).singleElement().asString().contains("send the heartbeat again");
@@ -246,8 +244,8 @@ class KeepAliveServiceTest {
 
     @Test
     void aDeferredReplyThatCannotBeBuilt_failsTheStream() {
-        Lease sealed = lease();
-        sealed.sealIf(renewedAt -> true);
+        TestLease sealed = lease();
+        sealed.seal();
         stream.onNext(heartbeat(1, 11));
         registry.unserve(ALPHA);
         sealed.unseal();
@@ -258,12 +256,10 @@ class KeepAliveServiceTest {
 
     @Test
     void aClosedStream_receivesNoError() {
-        lease().sealIf(renewedAt -> true);
+        lease().seal();
         stream.onNext(heartbeat(1, 11));
         client.cancel();
-        for (int i = 0; i < Lease.MAX_WAITERS; i++) {
-            lease().renewAsync(ticker.read());
-        }
+        lease().displaceWaitingHeartbeats();
         runDeferredTasks();
         assertThat(client.failures).isEmpty();
     }
@@ -273,8 +269,8 @@ class KeepAliveServiceTest {
         deferredTasks.clear();
     }
 
-    private Lease lease() {
-        return leases.find(ALPHA).find(NODE_1, 11);
+    private TestLease lease() {
+        return new TestLease(leases, ALPHA, NODE_1, 11);
     }
 
     private static HeartbeatRequest heartbeat(int node, long incarnation) {

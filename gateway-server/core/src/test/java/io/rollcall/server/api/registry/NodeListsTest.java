@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
@@ -101,7 +102,11 @@ class NodeListsTest {
         leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
         double first = listed().get(0).getLastSeen();
         advance(Duration.ofMillis(499));
-        leases.renew(ALPHA, alpha.state().nodes().values().iterator().next().id(), 11)
+        TestLease.renew(
+                        leases,
+                        ALPHA,
+                        alpha.state().nodes().values().iterator().next().id(),
+                        11)
                 .join();
         assertThat(listed().get(0).getLastSeen()).isEqualTo(first);
         advance(Duration.ofMillis(1));

@@ -14,6 +14,7 @@ import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -80,6 +81,7 @@ final class ServedNamespace implements AutoCloseable {
         service = new RegistryService(
                 registry,
                 leases,
+                TestLease.renewer(leases),
                 SETTINGS,
                 new NamespaceQuotas(Map.of(ALPHA, Registrations.UNBOUNDED)),
                 new LostBranchDetector(alarms, System::nanoTime),

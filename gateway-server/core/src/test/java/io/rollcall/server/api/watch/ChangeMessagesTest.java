@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Change;
@@ -63,7 +64,7 @@ class ChangeMessagesTest {
         LogEntry entry = entry(1);
         byte[] bytes = changes.encoded(ALPHA, entry);
         advance(Duration.ofMillis(499));
-        leases.renew(ALPHA, NodeId.of(1), 11).join();
+        TestLease.renew(leases, ALPHA, NodeId.of(1), 11).join();
         assertThat(changes.encoded(ALPHA, entry)).isSameAs(bytes);
         advance(Duration.ofMillis(1));
         WatchChange refreshed = parsed(changes.encoded(ALPHA, entry));

@@ -22,6 +22,7 @@ import io.rollcall.server.error.ManualNoOwnerRetry;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.ManualSweeper;
+import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.AuditSink;
@@ -392,7 +393,7 @@ final class ClusterSimulation {
 
             CompletableFuture<Boolean> heartbeat(NodeId node, long incarnation) {
                 lastContactAt.put(node, read());
-                return leases.renew(ALPHA, node, incarnation);
+                return TestLease.renew(leases, ALPHA, node, incarnation);
             }
 
             /**
@@ -401,10 +402,14 @@ final class ClusterSimulation {
              * owner. The call then sends the next poll.
              */
             void exchangeDigests() {
-                digestsInFlight.forEach(leases.remoteAges()::update);
+                digestsInFlight.forEach(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases));
                 ManualCall<HeartbeatAgesReply, HeartbeatAgesReply> call = new ManualCall<>(reply -> reply);
                 owner().filter(owner -> owner != this).ifPresent(owner -> new ForwardedHeartbeatService(
-                                owner.registry.registry(), owner.leases, GRACE, Runnable::run)
+                                owner.registry.registry(),
+                                owner.leases,
+                                TestLease.renewer(owner.leases),
+                                GRACE,
+                                Runnable::run)
                         .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), call));
                 digestsInFlight = call.responses;
                 registry.registry().of(ALPHA).state().nodes().values().forEach(this::requireRenewedByItsNode);
