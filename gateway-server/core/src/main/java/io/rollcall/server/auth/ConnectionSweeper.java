@@ -2,7 +2,7 @@ package io.rollcall.server.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -80,12 +80,11 @@ public final class ConnectionSweeper {
     }
 
     private void check(Connection connection) {
-        try {
-            connections.sweep(connection);
-        } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            // One failure must not prevent the remaining connections from being checked.
-            log.error("Failed to check a connection of {}; the next periodic check will retry", connection.caller(), e);
-        }
+        // One failure must not prevent the remaining connections from being checked.
+        CatchAll.failureOf(() -> connections.sweep(connection))
+                .ifPresent(e -> log.error(
+                        "Failed to check a connection of {}; the next periodic check will retry",
+                        connection.caller(),
+                        e));
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import java.util.ArrayList;
@@ -124,14 +124,9 @@ final class Batch {
     }
 
     private static void notifyListener(RegistryListener listener, Part part) {
-        try {
-            listener.committed(part.namespace.name(), part.after, part.entries);
-        } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            // Log the error instead of rethrowing it: the commit has taken effect, so the callers must get their
-            // replies.
-            log.error("a registry listener failed for namespace {}", part.namespace.name(), e);
-        }
+        // Log a failure instead of rethrowing it: the commit has taken effect, so the callers must get their replies.
+        CatchAll.failureOf(() -> listener.committed(part.namespace.name(), part.after, part.entries))
+                .ifPresent(e -> log.error("a registry listener failed for namespace {}", part.namespace.name(), e));
     }
 
     /**

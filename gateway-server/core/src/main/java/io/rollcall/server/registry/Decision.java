@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import java.util.ArrayList;
@@ -33,24 +33,24 @@ record Decision(
      * anything.
      */
     static <R> Decision of(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
+        // If the command is refused or hits a bug, discard the command's changes and pass the exception to the caller.
+        return CatchAll.resultOf(
+                () -> decide(namespace, pending, state),
+                e -> new Decision(namespace, pending, state, state, List.of(), Optional.empty(), () -> pending.reply()
+                        .completeExceptionally(e)));
+    }
+
+    private static <R> Decision decide(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
         Draft draft = new Draft(state);
-        try {
-            R reply = pending.command().decide(draft);
-            return new Decision(
-                    namespace,
-                    pending,
-                    state,
-                    draft.state(),
-                    draft.entries(),
-                    outcome(namespace, pending, reply, draft.entries()),
-                    () -> pending.reply().complete(reply));
-        } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            // The command was refused or hit a bug. In either case, discard the command's changes and pass the
-            // exception to the caller.
-            return new Decision(namespace, pending, state, state, List.of(), Optional.empty(), () -> pending.reply()
-                    .completeExceptionally(e));
-        }
+        R reply = pending.command().decide(draft);
+        return new Decision(
+                namespace,
+                pending,
+                state,
+                draft.state(),
+                draft.entries(),
+                outcome(namespace, pending, reply, draft.entries()),
+                () -> pending.reply().complete(reply));
     }
 
     private static <R> Optional<CommandOutcome> outcome(

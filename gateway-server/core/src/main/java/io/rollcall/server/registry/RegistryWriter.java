@@ -2,7 +2,7 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -116,12 +116,7 @@ final class RegistryWriter implements AutoCloseable {
     /** Runs the scheduled tasks. Must be called on the writer thread, or before that thread has started. */
     void runScheduledTasks() {
         for (Runnable task = storeEvents.poll(); task != null; task = storeEvents.poll()) {
-            try {
-                task.run();
-            } catch (RuntimeException | Error error) {
-                OutOfMemory.exitIfOutOfMemory(error);
-                log.error("failed to handle an event from the store", error);
-            }
+            CatchAll.failureOf(task::run).ifPresent(e -> log.error("failed to handle an event from the store", e));
         }
     }
 
@@ -144,7 +139,7 @@ final class RegistryWriter implements AutoCloseable {
         Optional<NamespaceRegistry> first = ready.poll(idleMillis, TimeUnit.MILLISECONDS);
         runScheduledTasks();
         if (inDoubt != null) {
-            ThreadHeartbeat.whileWaitingFor(DISK, this::resolveInDoubt);
+            ThreadHeartbeat.whileWaitingFor(DISK, () -> tryWrite(this::resolveInDoubt));
         }
         if (first != null) {
             List<Optional<NamespaceRegistry>> woken = new ArrayList<>(List.of(first));
@@ -157,24 +152,28 @@ final class RegistryWriter implements AutoCloseable {
 
     private void write(List<NamespaceRegistry> turn) {
         List<Decision> decisions = new ArrayList<>();
-        List<Batch> remaining = new ArrayList<>();
         try {
-            turn.forEach(namespace -> decide(namespace, decisions));
-            remaining.addAll(Batch.pack(decisions, store.limits()));
+            // Catch unexpected errors, because this thread is shared by all tenants and must keep running, and every
+            // caller must get a reply.
+            CatchAll.failureOf(() -> decideAndCommit(turn, decisions)).ifPresent(error -> {
+                log.error("a batch of commands failed unexpectedly; continuing with the next batch", error);
+                decisions.forEach(decision -> decision.fail(error));
+            });
+        } finally {
+            turn.forEach(NamespaceRegistry::finishTurn);
+        }
+    }
+
+    private void decideAndCommit(List<NamespaceRegistry> turn, List<Decision> decisions) {
+        turn.forEach(namespace -> decide(namespace, decisions));
+        List<Batch> remaining = new ArrayList<>(Batch.pack(decisions, store.limits()));
+        try {
             while (!remaining.isEmpty()) {
                 commitAndApply(remaining.get(0));
                 remaining.remove(0);
             }
         } catch (RefusedException refused) {
             remaining.stream().filter(batch -> batch != inDoubt).forEach(batch -> refuse(batch, refused));
-        } catch (RuntimeException | Error error) {
-            OutOfMemory.exitIfOutOfMemory(error);
-            // Catch unexpected errors, because this thread is shared by all tenants and must keep running, and every
-            // caller must get a reply.
-            log.error("a batch of commands failed unexpectedly; continuing with the next batch", error);
-            decisions.forEach(decision -> decision.fail(error));
-        } finally {
-            turn.forEach(NamespaceRegistry::finishTurn);
         }
     }
 
@@ -222,78 +221,58 @@ final class RegistryWriter implements AutoCloseable {
 
     private void commit(Batch batch, List<NamespaceChanges> changes) {
         health.attemptStarted();
-        try {
-            if (health.failure().isPresent()) {
-                // The last write failed. Check the store first, to avoid writing audit entries for changes that the
-                // store cannot accept.
-                store.probe();
-            }
-            writeAudit(batch.outcomes());
-            commit(changes);
-            health.succeeded();
-        } catch (RefusedException e) {
-            throw e;
-        } catch (CommitInDoubtException e) {
-            health.failed(e);
-            inDoubt = batch;
-            batch.failCallers(notDurable());
-            throw notDurable();
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            health.failed(e);
+        // If the last write failed, check the store first, to avoid writing audit entries for changes that the store
+        // cannot accept.
+        if (health.failure().isPresent() && !tryWrite(store::probe)) {
             throw notDurable();
         }
+        if (!tryWrite(() -> audit.recordIntent(batch.outcomes()))) {
+            throw Refusal.AUDIT_UNAVAILABLE.because("the change could not be written to the audit log; try again");
+        }
+        Optional<Throwable> failure = CatchAll.failureOf(() -> store.commit(changes));
+        if (failure.isEmpty()) {
+            health.succeeded();
+            return;
+        }
+        health.failed(failure.get());
+        if (failure.get() instanceof CommitInDoubtException) {
+            inDoubt = batch;
+            batch.failCallers(notDurable());
+        } else {
+            audit.retract();
+        }
+        throw notDurable();
+    }
+
+    /** Returns whether the write succeeded. A failure marks the store as unhealthy. */
+    private boolean tryWrite(CatchAll.Task write) {
+        Optional<Throwable> failure = CatchAll.failureOf(write);
+        failure.ifPresent(health::failed);
+        return failure.isEmpty();
     }
 
     private static RefusedException notDurable() {
         return Refusal.STORE_UNAVAILABLE.because("the change could not be written to the store; try again");
     }
 
-    private void writeAudit(List<CommandOutcome> outcomes) {
-        try {
-            audit.recordIntent(outcomes);
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            health.failed(e);
-            throw Refusal.AUDIT_UNAVAILABLE.because("the change could not be written to the audit log; try again");
-        }
-    }
-
-    private void commit(List<NamespaceChanges> changes) throws IOException {
-        try {
-            store.commit(changes);
-        } catch (CommitInDoubtException e) {
-            throw e;
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            audit.retract();
-            throw e;
-        }
-    }
-
     /**
      * Queries the store for the outcome of the in-doubt commit. Applies the batch if the commit succeeded; otherwise
      * records the failure in the audit log and fails the batch.
      */
-    private void resolveInDoubt() {
+    private void resolveInDoubt() throws IOException {
         Batch batch = Objects.requireNonNull(inDoubt);
         health.attemptStarted();
-        try {
-            boolean isCommitted = store.resolveCommit();
-            inDoubt = null;
-            health.succeeded();
-            if (isCommitted) {
-                finish(batch);
-            } else {
-                audit.retract();
-                batch.fail(notDurable());
-            }
-            batchesAfterInDoubt.forEach(refused -> refused.fail(notDurable()));
-            batchesAfterInDoubt.clear();
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            health.failed(e);
+        boolean isCommitted = store.resolveCommit();
+        inDoubt = null;
+        health.succeeded();
+        if (isCommitted) {
+            finish(batch);
+        } else {
+            audit.retract();
+            batch.fail(notDurable());
         }
+        batchesAfterInDoubt.forEach(refused -> refused.fail(notDurable()));
+        batchesAfterInDoubt.clear();
     }
 
     /**
@@ -302,13 +281,8 @@ final class RegistryWriter implements AutoCloseable {
      */
     private void probe() {
         health.attemptStarted();
-        try {
-            audit.probe();
-            store.probe();
+        if (tryWrite(audit::probe) && tryWrite(store::probe)) {
             health.succeeded();
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            health.failed(e);
         }
     }
 

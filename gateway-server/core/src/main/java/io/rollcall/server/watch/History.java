@@ -2,7 +2,7 @@ package io.rollcall.server.watch;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Duration;
@@ -155,13 +155,8 @@ final class History {
     }
 
     private static void runOne(Watcher watcher) {
-        try {
-            watcher.run();
-        } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            // Catch everything, so that the remaining watchers of the group still run.
-            log.error("failed to send to a watcher", e);
-        }
+        // Catch everything, so that the remaining watchers of the group still run.
+        CatchAll.failureOf(watcher::run).ifPresent(e -> log.error("failed to send to a watcher", e));
     }
 
     /** Returns the namespace's state as of the latest change in the history. */

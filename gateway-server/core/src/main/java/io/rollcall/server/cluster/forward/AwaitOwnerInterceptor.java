@@ -14,7 +14,7 @@ import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,17 +105,15 @@ public final class AwaitOwnerInterceptor implements ServerInterceptor {
         }
 
         private void retry() {
-            context.run(() -> {
-                try {
-                    credentials.requireStillValid(call.getAttributes(), CurrentCall.identity());
-                    attempt();
-                } catch (RuntimeException | Error e) {
-                    OutOfMemory.exitIfOutOfMemory(e);
-                    // UNKNOWN is a placeholder. The server's outermost interceptor derives the real status from the
-                    // attached exception.
-                    call.close(Status.UNKNOWN.withCause(e), new Metadata());
-                }
-            });
+            // UNKNOWN is a placeholder. The server's outermost interceptor derives the real status from the attached
+            // exception.
+            context.run(() -> CatchAll.failureOf(this::reauthenticateAndAttempt)
+                    .ifPresent(e -> call.close(Status.UNKNOWN.withCause(e), new Metadata())));
+        }
+
+        private void reauthenticateAndAttempt() {
+            credentials.requireStillValid(call.getAttributes(), CurrentCall.identity());
+            attempt();
         }
 
         @Override

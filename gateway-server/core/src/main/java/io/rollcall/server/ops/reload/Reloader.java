@@ -5,7 +5,7 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.reload.WatchedFiles.Outcome;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import java.nio.file.Path;
@@ -119,14 +119,10 @@ public final class Reloader implements AutoCloseable {
     private void runCatchingErrors(Runnable step) {
         // Send a watchdog heartbeat before each step, so that a long reload is not mistaken for a hang.
         thread.heartbeat().beat();
-        try {
-            step.run();
-        } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            // Log and continue, so that an unexpected failure in one step does not prevent the other steps from
-            // running.
-            log.error("unexpected error while checking for changed files; retrying at the next check", e);
-        }
+        // Log and continue, so that an unexpected failure in one step does not prevent the other steps from running.
+        CatchAll.failureOf(step::run)
+                .ifPresent(e ->
+                        log.error("unexpected error while checking for changed files; retrying at the next check", e));
     }
 
     private Outcome configure(GatewayConfig changed) {

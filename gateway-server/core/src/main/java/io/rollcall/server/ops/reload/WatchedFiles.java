@@ -4,7 +4,7 @@ import io.rollcall.server.config.ConfigException;
 import io.rollcall.server.config.StartRefusedException;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -104,26 +104,30 @@ public final class WatchedFiles {
     private void load(Trigger trigger) {
         watch.loaded();
         isPending = true;
-        try {
-            Outcome outcome = loader.load();
-            if (outcome == Outcome.RETRY) {
-                return;
-            }
+        CatchAll.failureOf(() -> apply(trigger)).ifPresent(failure -> reportFailure(failure, trigger));
+    }
+
+    private void apply(Trigger trigger) throws IOException {
+        Outcome outcome = loader.load();
+        if (outcome != Outcome.RETRY) {
             isPending = false;
             reportSuccess(outcome, trigger);
-        } catch (StartRefusedException e) {
+        }
+    }
+
+    private void reportFailure(Throwable e, Trigger trigger) {
+        if (e instanceof StartRefusedException refused) {
             if (trigger == Trigger.START) {
-                throw e;
+                throw refused;
             }
             refuse(String.valueOf(e.getMessage()));
-        } catch (IOException | IllegalArgumentException | ConfigException e) {
+        } else if (e instanceof IOException || e instanceof IllegalArgumentException || e instanceof ConfigException) {
             // If the process has run out of file descriptors, raise a separate alarm instead of reporting a problem
             // with these files.
             if (!OpenFilesAlarm.raiseIfExhausted(reports.alarms(), e)) {
                 refuse(String.valueOf(e.getMessage()));
             }
-        } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
+        } else {
             log.error("unexpected error while reloading {}", subject, e);
             refuse("internal error (" + e.getClass().getSimpleName() + "); see the gateway log for details");
         }

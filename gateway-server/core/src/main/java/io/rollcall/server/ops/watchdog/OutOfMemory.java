@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how to handle an {@link OutOfMemoryError}. Code that catches an {@code Error} and continues must call this
- * class first.
+ * Decides how to handle an {@link OutOfMemoryError}. Only the outermost code of a thread or a call uses this class: the
+ * executors, the uncaught exception handler, the outer interceptor, and callbacks of libraries that would swallow the
+ * error. Other code lets an {@code Error} propagate, or uses {@link CatchAll} if it must continue after one.
  *
  * <pre>
  *   exhausted memory    thrown while handling one call   thrown on a thread that serves the whole gateway

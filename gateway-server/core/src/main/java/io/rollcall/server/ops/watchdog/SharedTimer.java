@@ -49,12 +49,9 @@ public final class SharedTimer extends ScheduledThreadPoolExecutor {
     private Runnable monitored(Runnable task) {
         return () -> {
             heartbeat.beat();
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                OutOfMemory.exitIfOutOfMemory(e);
-                log.error("{}: a scheduled task failed; if it is periodic, it will run again", heartbeat.name(), e);
-            }
+            CatchAll.failureOf(task::run)
+                    .ifPresent(e -> log.error(
+                            "{}: a scheduled task failed; if it is periodic, it will run again", heartbeat.name(), e));
             heartbeat.beat();
         };
     }

@@ -29,13 +29,13 @@ import io.rollcall.etcd.StatusRequest;
 import io.rollcall.etcd.StatusResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.server.ops.watchdog.SharedTimer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -70,11 +70,7 @@ public final class EtcdClient implements Etcd {
 
     private final EtcdAddress address;
     private final EtcdChannels channels;
-    private final ScheduledExecutorService watches = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "etcd-watches");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService watches = new SharedTimer("etcd-watches");
     private volatile @Nullable String token;
 
     public EtcdClient(EtcdAddress address) {

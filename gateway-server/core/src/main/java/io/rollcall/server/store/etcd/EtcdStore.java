@@ -8,7 +8,6 @@ import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryStore;
@@ -347,7 +346,6 @@ public final class EtcdStore implements RegistryStore {
         try {
             outcome = settlePending(true);
         } catch (RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
             throw new CommitInDoubtException("a commit failed but may have reached etcd (" + e + ")", e);
         }
         if (!outcome.isCommitted()) {

@@ -1,7 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
@@ -254,7 +253,6 @@ public final class SqliteStore implements RegistryStore {
             dropSession();
             throw Sqlite.failure(file, e);
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
             dropSession();
             throw e;
         }
