@@ -131,6 +131,16 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-https</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-records</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
         <artifactId>rollcall-admin-ui</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -14,6 +14,8 @@
 
   <modules>
     <module>internal-proto</module>
+    <module>https</module>
+    <module>records</module>
     <module>core</module>
     <module>xds</module>
   </modules>

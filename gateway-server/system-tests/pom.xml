@@ -36,6 +36,14 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-https</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-records</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
       <artifactId>rollcall-admin-ui</artifactId>
     </dependency>
     <dependency>

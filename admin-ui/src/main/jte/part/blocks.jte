@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.ConsoleAdmission.CertificateBlock
+@import io.rollcall.records.CertificateBlock
 @import io.rollcall.adminui.page.CertificateLinks
 @import io.rollcall.adminui.page.Formats
 @import io.rollcall.adminui.viewer.Access

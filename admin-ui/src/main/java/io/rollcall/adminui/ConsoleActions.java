@@ -1,6 +1,7 @@
 package io.rollcall.adminui;
 
-import io.rollcall.adminui.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
 import java.util.List;
 
 /**

@@ -1,14 +1,15 @@
 package io.rollcall.adminui;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.QuotaChange;
+import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The part of {@link ConsoleBackend} that lets administrators block certificates and override the configured quotas.
@@ -55,72 +56,4 @@ public interface ConsoleAdmission {
      * Removes an administrator's override of a quota, so that the value from the configuration applies again.
      */
     void restoreQuota(Actor actor, QuotaChange override) throws IOException, ActionRefusedException;
-
-    /**
-     * Identifies a certificate by its holder and serial number, both of which the CA signs. Blocking by fingerprint
-     * would be unsafe: a fingerprint includes the signature bytes, which the holder can alter without invalidating the
-     * certificate.
-     *
-     * @param member the certificate's holder, such as {@code alpha/node/7} or {@code alpha/operator/ana}
-     * @param serial the serial number in hex; colons and upper case, as printed by openssl, are accepted and normalized
-     */
-    record MemberCertificate(String member, String serial) {
-        private static final Pattern MEMBER =
-                Pattern.compile("[a-z0-9-]{1,63}/(node/[1-9][0-9]{0,9}|operator/[A-Za-z0-9._-]{1,255})");
-        private static final Pattern SERIAL = Pattern.compile("-?[0-9a-fA-F][0-9a-fA-F:]{0,190}");
-        private static final int HEX = 16;
-
-        /**
-         * @throws IllegalArgumentException if the member or serial number is malformed; the message gives the expected
-         *     format
-         */
-        public MemberCertificate {
-            if (!MEMBER.matcher(member).matches()) {
-                throw new IllegalArgumentException(
-                        "member: '" + member + "' (expected: a name like alpha/node/7 or alpha/operator/ana)");
-            }
-            if (!SERIAL.matcher(serial).matches()) {
-                throw new IllegalArgumentException(
-                        "serial number: '" + serial + "' (expected: hex digits, as printed by openssl x509 -serial)");
-            }
-            serial = new BigInteger(serial.replace(":", ""), HEX).toString(HEX);
-        }
-
-        public String namespace() {
-            return member.substring(0, member.indexOf('/'));
-        }
-
-        /** Returns a description such as {@code certificate 1f2e of alpha/node/7}. */
-        public String description() {
-            return "certificate " + serial + " of " + member;
-        }
-    }
-
-    /**
-     * The stored record of a blocked certificate.
-     *
-     * @param by the name of the administrator who blocked the certificate
-     * @param reason the reason that the administrator gave
-     */
-    record CertificateBlock(
-            MemberCertificate certificate,
-            String by,
-            Instant at,
-            @JsonProperty("because") String reason) {}
-
-    /**
-     * The stored record of a value that overrides a configured quota.
-     *
-     * @param quota the name of the setting
-     * @param value the new value in configuration syntax
-     * @param by the name of the administrator who changed the quota
-     * @param reason the reason that the administrator gave
-     */
-    record QuotaChange(
-            String namespace,
-            String quota,
-            String value,
-            String by,
-            Instant at,
-            @JsonProperty("because") String reason) {}
 }

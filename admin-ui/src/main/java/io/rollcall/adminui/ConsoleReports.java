@@ -1,6 +1,6 @@
 package io.rollcall.adminui;
 
-import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
+import io.rollcall.records.QuotaChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.rollcall.adminui;
 
+import io.rollcall.https.ClientCertificates;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;

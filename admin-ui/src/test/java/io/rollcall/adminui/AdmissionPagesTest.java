@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
+import io.rollcall.records.MemberCertificate;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.HashMap;

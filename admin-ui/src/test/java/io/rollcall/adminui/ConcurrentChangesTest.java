@@ -3,8 +3,8 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleBackend.NodeState;
-import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.adminui.accounts.Secrets;
+import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
-import io.rollcall.adminui.https.ClientLimits;
-import io.rollcall.adminui.https.HttpsConnector;
-import io.rollcall.adminui.https.HttpsServer;
-import io.rollcall.adminui.https.PemIdentity;
-import io.rollcall.adminui.limits.Caller;
+import io.rollcall.https.ClientLimits;
+import io.rollcall.https.HttpsConnector;
+import io.rollcall.https.HttpsServer;
+import io.rollcall.https.PemIdentity;
+import io.rollcall.https.limits.Caller;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
+import io.rollcall.records.MemberCertificate;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;

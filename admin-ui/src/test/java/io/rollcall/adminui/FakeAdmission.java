@@ -2,6 +2,9 @@ package io.rollcall.adminui;
 
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.QuotaChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

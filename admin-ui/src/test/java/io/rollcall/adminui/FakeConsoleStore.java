@@ -1,5 +1,6 @@
 package io.rollcall.adminui;
 
+import io.rollcall.records.ConsoleStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

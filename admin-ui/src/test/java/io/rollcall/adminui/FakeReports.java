@@ -1,7 +1,7 @@
 package io.rollcall.adminui;
 
-import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.records.QuotaChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.Secrets;
+import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.adminui.HttpSdBackend.Reply;
 import io.rollcall.adminui.HttpSdBackend.Request;
 import io.rollcall.adminui.httpsd.HttpSdServer;
+import io.rollcall.https.ClientCertificates;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.net.SocketAddress;

@@ -11,6 +11,7 @@ import io.rollcall.adminui.oidc.OidcClient;
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.adminui.oidc.SignInAttempt;
 import io.rollcall.pem.Pem;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.URI;

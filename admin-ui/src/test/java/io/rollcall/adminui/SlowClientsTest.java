@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.javalin.Javalin;
-import io.rollcall.adminui.https.ClientLimits;
-import io.rollcall.adminui.https.HttpsConnector;
-import io.rollcall.adminui.https.HttpsServer;
-import io.rollcall.adminui.https.PemIdentity;
-import io.rollcall.adminui.limits.Caller;
+import io.rollcall.https.ClientLimits;
+import io.rollcall.https.HttpsConnector;
+import io.rollcall.https.HttpsServer;
+import io.rollcall.https.PemIdentity;
+import io.rollcall.https.limits.Caller;
 import io.rollcall.net.Network;
 import java.io.IOException;
 import java.net.Socket;

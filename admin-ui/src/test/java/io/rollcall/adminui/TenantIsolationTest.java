@@ -4,12 +4,12 @@ import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.records.MemberCertificate;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;

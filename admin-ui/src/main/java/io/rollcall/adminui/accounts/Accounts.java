@@ -1,11 +1,11 @@
 package io.rollcall.adminui.accounts;
 
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.ConsoleStore.Change;
-import io.rollcall.adminui.StoredRecords;
-import io.rollcall.adminui.WriteConflictException;
-import io.rollcall.adminui.limits.Caller;
 import io.rollcall.adminui.viewer.Access;
+import io.rollcall.https.limits.Caller;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.StoredRecords;
+import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -105,7 +105,7 @@ public final class Accounts {
     public Optional<Account> verify(String name, String password, boolean isKnownClient) {
         Optional<Account> account = find(name);
         String hash = account.map(Account::password).orElse("");
-        Caller owner = account.map(found -> Caller.of(name, found.access()))
+        Caller owner = account.map(found -> found.access().caller(name))
                 .orElseGet(() -> Caller.in("(" + name + " is unknown)", name));
         // Run the slow Argon2 check even if the account does not exist, so that the response time does not reveal which
         // accounts exist.
@@ -150,7 +150,7 @@ public final class Accounts {
         Account changed = new Account(
                 name,
                 old.access(),
-                hasher.hash(Caller.of(name, old.access()), password),
+                hasher.hash(old.access().caller(name), password),
                 Secrets.generate(random),
                 old.editVersion(),
                 null);

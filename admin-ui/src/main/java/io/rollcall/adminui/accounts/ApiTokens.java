@@ -1,12 +1,12 @@
 package io.rollcall.adminui.accounts;
 
 import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.ConsoleStore.Change;
-import io.rollcall.adminui.ConsoleStore.Kind;
-import io.rollcall.adminui.StoredRecords;
-import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.viewer.Access;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.StoredRecords;
+import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;

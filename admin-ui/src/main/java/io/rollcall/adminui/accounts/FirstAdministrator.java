@@ -2,9 +2,9 @@ package io.rollcall.adminui.accounts;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
+import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,13 +6,13 @@ import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.WriteConflictException;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.WriteConflictException;
 import io.rollcall.text.Printable;
 import java.io.IOException;
 

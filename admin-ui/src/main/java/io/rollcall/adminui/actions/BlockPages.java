@@ -3,14 +3,14 @@ package io.rollcall.adminui.actions;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.MemberCertificate;
 import java.util.List;
 
 /**

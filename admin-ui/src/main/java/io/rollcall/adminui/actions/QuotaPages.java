@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
-import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
@@ -12,6 +11,7 @@ import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.QuotaChange;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.rollcall.adminui.api;
 import io.javalin.http.ContentType;
 import io.javalin.http.Context;
 import io.javalin.json.JsonMapper;
-import io.rollcall.adminui.https.StreamedBody;
+import io.rollcall.https.StreamedBody;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;

@@ -2,9 +2,9 @@ package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.QuotaChange;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

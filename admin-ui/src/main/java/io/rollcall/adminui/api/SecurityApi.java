@@ -1,12 +1,12 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.MemberCertificate;
 import java.time.Instant;
 import java.util.List;
 

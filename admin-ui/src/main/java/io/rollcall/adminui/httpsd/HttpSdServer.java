@@ -1,15 +1,15 @@
 package io.rollcall.adminui.httpsd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.adminui.ClientCertificates;
 import io.rollcall.adminui.HttpSdBackend;
 import io.rollcall.adminui.ThreadMonitor;
-import io.rollcall.adminui.https.ClientIdentityTracker;
-import io.rollcall.adminui.https.ClientLimits;
-import io.rollcall.adminui.https.HttpsConnector;
-import io.rollcall.adminui.https.HttpsServer;
-import io.rollcall.adminui.https.PemIdentity;
-import io.rollcall.adminui.limits.Caller;
+import io.rollcall.https.ClientCertificates;
+import io.rollcall.https.ClientIdentityTracker;
+import io.rollcall.https.ClientLimits;
+import io.rollcall.https.HttpsConnector;
+import io.rollcall.https.HttpsServer;
+import io.rollcall.https.PemIdentity;
+import io.rollcall.https.limits.Caller;
 import io.rollcall.net.Network;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.rollcall.adminui.httpsd;
 
 import io.rollcall.adminui.HttpSdBackend;
 import io.rollcall.adminui.ThreadMonitor;
-import io.rollcall.adminui.https.ClientIdentityTracker;
-import io.rollcall.adminui.page.SecurityHeaders;
+import io.rollcall.https.ClientIdentityTracker;
+import io.rollcall.https.SecurityHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -3,12 +3,11 @@ package io.rollcall.adminui.live;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ThreadMonitor;
-import io.rollcall.adminui.limits.Caller;
-import io.rollcall.adminui.limits.LimitExceededException;
-import io.rollcall.adminui.limits.SharedPool;
-import io.rollcall.adminui.limits.SharedPool.Permit;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.https.limits.LimitExceededException;
+import io.rollcall.https.limits.SharedPool;
+import io.rollcall.https.limits.SharedPool.Permit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -101,7 +100,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
      * @throws LimitExceededException if too many streams are already open
      */
     synchronized EventStream openStream(Viewer viewer, Optional<String> namespace) {
-        Permit permit = openStreams.acquire(Caller.of(viewer.name(), viewer.access()), 1);
+        Permit permit = openStreams.acquire(viewer.access().caller(viewer.name()), 1);
         StreamGroup group = groups.computeIfAbsent(
                 new StreamGroup.Scope(viewer.access(), namespace),
                 scope -> new StreamGroup(scope, timings.minEventInterval().toNanos(), ticker.read()));

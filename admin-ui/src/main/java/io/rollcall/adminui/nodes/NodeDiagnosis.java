@@ -1,6 +1,5 @@
 package io.rollcall.adminui.nodes;
 
-import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleReports.ConnectionView;
@@ -9,6 +8,7 @@ import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.nodes.NodeProblem.Stage;
+import io.rollcall.records.CertificateBlock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.rollcall.adminui.nodes;
 
-import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
@@ -13,6 +12,7 @@ import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.ShellCommand;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
+import io.rollcall.records.CertificateBlock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rollcall.adminui.page;
 
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
+import io.rollcall.records.MemberCertificate;
 
 /** Builds the URLs of the pages that block and unblock a certificate. */
 public final class CertificateLinks {

@@ -5,7 +5,8 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
-import io.rollcall.adminui.limits.LimitExceededException;
+import io.rollcall.https.Problem;
+import io.rollcall.https.limits.LimitExceededException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,7 @@ package io.rollcall.adminui.page;
 
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
-import io.rollcall.adminui.WriteConflictException;
+import io.rollcall.records.WriteConflictException;
 
 /**
  * Detects stale forms. A form's hidden {@code version} field identifies the state that the user saw when the form was

@@ -2,7 +2,7 @@ package io.rollcall.adminui.page;
 
 import io.javalin.http.Context;
 import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.adminui.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Change;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package io.rollcall.adminui.security;
 
-import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
 import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.events.EventsModel;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
+import io.rollcall.records.CertificateBlock;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -9,9 +9,9 @@ import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.accounts.ApiToken;
 import io.rollcall.adminui.accounts.ApiTokens;
-import io.rollcall.adminui.https.ClientNetwork;
-import io.rollcall.adminui.page.Problem;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.https.ClientNetwork;
+import io.rollcall.https.Problem;
 import java.time.Duration;
 import java.util.Optional;
 

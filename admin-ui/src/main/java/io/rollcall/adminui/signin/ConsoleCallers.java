@@ -1,8 +1,9 @@
 package io.rollcall.adminui.signin;
 
 import io.rollcall.adminui.accounts.ApiTokens;
-import io.rollcall.adminui.https.CallerIdentifier;
-import io.rollcall.adminui.limits.Caller;
+import io.rollcall.https.BearerHeader;
+import io.rollcall.https.CallerIdentifier;
+import io.rollcall.https.limits.Caller;
 import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpHeader;
@@ -31,7 +32,7 @@ public record ConsoleCallers(
         }
         return BearerHeader.token(authorization)
                 .flatMap(tokens::find)
-                .map(token -> Caller.of(ApiTokenAuthenticator.userName(token), token.access()))
+                .map(token -> token.access().caller(ApiTokenAuthenticator.userName(token)))
                 .or(() -> session(request).map(Session::caller))
                 .orElse(Caller.ANONYMOUS);
     }

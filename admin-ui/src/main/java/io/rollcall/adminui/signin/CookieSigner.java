@@ -1,8 +1,8 @@
 package io.rollcall.adminui.signin;
 
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.StoredRecords;
 import io.rollcall.adminui.accounts.Secrets;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.StoredRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -3,6 +3,7 @@ package io.rollcall.adminui.signin;
 import io.rollcall.adminui.accounts.ApiTokens;
 import io.rollcall.adminui.accounts.PrivateFiles;
 import io.rollcall.adminui.accounts.Secrets;
+import io.rollcall.https.BearerHeader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

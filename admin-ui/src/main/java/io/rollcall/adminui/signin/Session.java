@@ -1,8 +1,8 @@
 package io.rollcall.adminui.signin;
 
 import io.javalin.http.Context;
-import io.rollcall.adminui.limits.Caller;
 import io.rollcall.adminui.viewer.Access;
+import io.rollcall.https.limits.Caller;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +86,6 @@ public record Session(
     }
 
     Caller caller() {
-        return Caller.of(user, access);
+        return access.caller(user);
     }
 }

@@ -1,13 +1,13 @@
 package io.rollcall.adminui.signin;
 
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.ConsoleStore.Change;
-import io.rollcall.adminui.StoredRecords;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.Secrets;
 import io.rollcall.adminui.oidc.OidcUser;
 import io.rollcall.adminui.viewer.Access;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.StoredRecords;
 import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;

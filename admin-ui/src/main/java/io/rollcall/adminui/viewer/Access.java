@@ -1,6 +1,7 @@
 package io.rollcall.adminui.viewer;
 
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.https.limits.Caller;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -122,6 +123,17 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
     /** Returns whether accounts and API tokens may be managed. */
     public boolean canManageAccounts() {
         return everywhere == Role.ADMINISTRATOR;
+    }
+
+    /** Returns the party whose limits apply to the requests of a user or API token that has these roles. */
+    public Caller caller(String user) {
+        if (canManageAccounts()) {
+            return Caller.administrator(user);
+        }
+        if (canViewAll()) {
+            return Caller.in("(all namespaces)", user);
+        }
+        return namespaces.isEmpty() ? Caller.in("(no namespace)", user) : new Caller(user, namespaces.keySet(), false);
     }
 
     /** Returns a human-readable description, such as {@code operator of alpha, beta}. */

@@ -3,7 +3,7 @@ package io.rollcall.adminui.accounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.adminui.limits.Caller;
+import io.rollcall.https.limits.Caller;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;

@@ -2,7 +2,7 @@ package io.rollcall.server;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.ClusterCoordinator;
 import io.rollcall.server.config.GatewayConfig;

@@ -3,15 +3,15 @@ package io.rollcall.server;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.TokenCache;
+import io.rollcall.server.auth.trust.CertificateBlocklist;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicyLoader;
 import io.rollcall.server.auth.trust.TrustPolicyReload;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.console.AdmissionConsole;
-import io.rollcall.server.console.StoredCertificateBlocks;
-import io.rollcall.server.console.StoredQuotaOverrides;
 import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.QuotaOverrides;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -25,15 +25,15 @@ final class IdentityComponents {
     final TokenCache tokens = new TokenCache();
     final TrustPolicyReload reload;
     final NamespaceQuotas quotas;
-    final StoredQuotaOverrides overrides;
+    final QuotaOverrides overrides;
     final AdmissionConsole admission;
     final ClientTrustManager trust;
     final Connections connections;
     final Authenticator authenticator;
 
     IdentityComponents(GatewayConfig config, CoreComponents core) throws IOException {
-        StoredCertificateBlocks blocks = new StoredCertificateBlocks(core.consoleStore);
-        policies = new TrustPolicies(blocks);
+        CertificateBlocklist blocks = new CertificateBlocklist(core.consoleStore);
+        policies = new TrustPolicies(blocks::contains);
         blocks.onChange(namespace -> {
             policies.advanceGeneration(namespace);
             core.changes.reported(Optional.of(namespace));
@@ -41,7 +41,7 @@ final class IdentityComponents {
         TrustPolicyLoader loader = new TrustPolicyLoader(
                 policies, core.clock, core.alarms, core.audit.access(), core.threads.timers, core.threads.fetchers);
         reload = TrustPolicyReload.begin(config.identity(), loader, policies, core.reports, core.clock);
-        overrides = new StoredQuotaOverrides(core.consoleStore);
+        overrides = new QuotaOverrides(core.consoleStore);
         quotas = new NamespaceQuotas(config.quotas(), overrides);
         overrides.onChange(namespace -> {
             quotas.refresh();

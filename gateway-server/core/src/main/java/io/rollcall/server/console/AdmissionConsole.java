@@ -3,8 +3,13 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleAdmission;
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.QuotaChange;
+import io.rollcall.server.auth.trust.CertificateBlocklist;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.time.Clock;
@@ -15,9 +20,9 @@ import java.util.Optional;
  * Applies two kinds of changes that administrators make in the console: blocking or unblocking a certificate, and
  * overriding a quota.
  *
- * <p>Blocked certificates are saved in {@link StoredCertificateBlocks}. After each such change, the namespace's trust
+ * <p>Blocked certificates are saved in {@link CertificateBlocklist}. After each such change, the namespace's trust
  * policy is rebuilt and every open connection is validated again. Quota overrides are saved in
- * {@link StoredQuotaOverrides} and take effect through {@link NamespaceQuotas}.
+ * {@link QuotaOverrides} and take effect through {@link NamespaceQuotas}.
  *
  * <p>This class is thread-safe.
  */
@@ -28,14 +33,14 @@ public final class AdmissionConsole implements ConsoleAdmission {
      */
     static final int MAX_BLOCKS = 1_000;
 
-    private final StoredCertificateBlocks blocks;
-    private final StoredQuotaOverrides overrides;
+    private final CertificateBlocklist blocks;
+    private final QuotaOverrides overrides;
     private final NamespaceQuotas quotas;
     private final Clock clock;
 
     /** @param quotas the quotas to which {@code overrides} apply */
     public AdmissionConsole(
-            StoredCertificateBlocks blocks, StoredQuotaOverrides overrides, NamespaceQuotas quotas, Clock clock) {
+            CertificateBlocklist blocks, QuotaOverrides overrides, NamespaceQuotas quotas, Clock clock) {
         this.blocks = blocks;
         this.overrides = overrides;
         this.quotas = quotas;

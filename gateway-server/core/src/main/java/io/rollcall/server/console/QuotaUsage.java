@@ -4,6 +4,7 @@ import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.limits.admission.OpenCalls;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
@@ -22,7 +23,7 @@ import java.util.function.ToIntFunction;
  */
 public record QuotaUsage(
         NamespaceQuotas quotas,
-        StoredQuotaOverrides overrides,
+        QuotaOverrides overrides,
         ToIntFunction<NamespaceName> connections,
         ToIntFunction<NamespaceName> watchers,
         Function<NamespaceName, OpenCalls.Usage> calls) {

@@ -1,7 +1,7 @@
 package io.rollcall.server.transport;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.adminui.ClientCertificates;
+import io.rollcall.https.ClientCertificates;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.IdentityListener;

@@ -5,18 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.adminui.ConsoleAdmission.CertificateBlock;
-import io.rollcall.adminui.ConsoleAdmission.MemberCertificate;
-import io.rollcall.adminui.ConsoleAdmission.QuotaChange;
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.ConsoleStore.Change;
-import io.rollcall.adminui.ConsoleStore.Kind;
-import io.rollcall.adminui.WriteConflictException;
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.QuotaChange;
+import io.rollcall.records.WriteConflictException;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
+import io.rollcall.server.auth.trust.CertificateBlocklist;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.store.sqlite.SqliteConsoleStore;
@@ -49,17 +51,17 @@ class AdmissionConsoleTest {
 
     private final List<String> notifications = new ArrayList<>();
     private SqliteConsoleStore store;
-    private StoredCertificateBlocks blocks;
-    private StoredQuotaOverrides overrides;
+    private CertificateBlocklist blocks;
+    private QuotaOverrides overrides;
     private NamespaceQuotas quotas;
     private AdmissionConsole admission;
 
     @BeforeEach
     void open() throws IOException {
         store = SqliteConsoleStore.open(dir);
-        blocks = new StoredCertificateBlocks(store);
+        blocks = new CertificateBlocklist(store);
         blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
-        overrides = new StoredQuotaOverrides(store);
+        overrides = new QuotaOverrides(store);
         quotas = new NamespaceQuotas(Map.of(ALPHA, nodes(20)), overrides);
         overrides.onChange(namespace -> quotas.refresh());
         admission = new AdmissionConsole(blocks, overrides, quotas, Clock.systemUTC());
@@ -113,7 +115,7 @@ class AdmissionConsoleTest {
                 "there is no namespace named alhpa",
                 () -> admission.block(ANA, new MemberCertificate("alhpa/node/7", "1f"), "typo"));
         AdmissionConsole diskless = new AdmissionConsole(
-                new StoredCertificateBlocks(new DisklessStore()), overrides, quotas, Clock.systemUTC());
+                new CertificateBlocklist(new DisklessStore()), overrides, quotas, Clock.systemUTC());
         for (int serial = 1; serial <= AdmissionConsole.MAX_BLOCKS; serial++) {
             diskless.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
         }
@@ -205,7 +207,7 @@ class AdmissionConsoleTest {
     @Test
     void aGatewayWithAStaleCache_cannotOverwriteABlockOrAnOverride() throws Exception {
         AdmissionConsole stale = new AdmissionConsole(
-                new StoredCertificateBlocks(store), new StoredQuotaOverrides(store), quotas, Clock.systemUTC());
+                new CertificateBlocklist(store), new QuotaOverrides(store), quotas, Clock.systemUTC());
         admission.block(ANA, CERTIFICATE, "stolen");
         admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
         assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));

@@ -2,9 +2,9 @@ package io.rollcall.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.ConsoleStore.Change;
-import io.rollcall.adminui.ConsoleStore.Kind;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

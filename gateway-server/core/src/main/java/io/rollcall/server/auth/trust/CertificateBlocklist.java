@@ -1,18 +1,85 @@
 package io.rollcall.server.auth.trust;
 
+import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.StoredRecords;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.namespace.NamespaceName;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * The client certificates that administrators have blocked. {@link TrustPolicies} consults the blocklist after a
- * certificate's path has been validated. Open connections are checked against the blocklist again whenever their
- * namespace's trust policy changes. Implementations are called on event loops, so they must be thread-safe and
- * non-blocking.
+ * Stores the client certificates that administrators have blocked. Each entry is keyed by the certificate's holder (a
+ * node or an operator) and the certificate's serial number. Thread-safe.
+ *
+ * <p>{@link TrustPolicies} consults the blocklist after a certificate's path has been validated. Open connections are
+ * checked against the blocklist again whenever their namespace's trust policy changes.
  */
-@FunctionalInterface
-public interface CertificateBlocklist {
-    CertificateBlocklist NONE = (holder, serial) -> false;
+public final class CertificateBlocklist {
+    private final StoredRecords<CertificateBlock> blocks;
+    private volatile Consumer<NamespaceName> onChange = namespace -> {};
 
-    /** @param serial the certificate's serial number, in the format of {@link CallIdentity#serial()} */
-    boolean contains(Caller holder, String serial);
+    /** @throws IOException if the store is unreadable or corrupt */
+    public CertificateBlocklist(ConsoleStore store) throws IOException {
+        blocks = new StoredRecords<>(
+                store,
+                ConsoleStore.Kind.CERTIFICATE_BLOCK,
+                CertificateBlock.class,
+                block -> onChange.accept(new NamespaceName(block.certificate().namespace())));
+    }
+
+    /**
+     * Sets the listener that is called after a certificate is blocked or unblocked, on this gateway or another. The
+     * listener must not block.
+     */
+    public void onChange(Consumer<NamespaceName> listener) {
+        onChange = listener;
+    }
+
+    /**
+     * Returns whether the certificate is blocked. This method reads only memory, so event loops may call it.
+     *
+     * @param serial the certificate's serial number, in the format of {@link CallIdentity#serial()}
+     */
+    public boolean contains(Caller holder, String serial) {
+        return blocks.get(key(holder.toString(), serial)).isPresent();
+    }
+
+    public Optional<CertificateBlock> find(MemberCertificate certificate) {
+        return blocks.get(key(certificate));
+    }
+
+    /** Returns all blocked certificates, most recently blocked first. */
+    public List<CertificateBlock> all() {
+        return blocks.all().stream()
+                .sorted(Comparator.comparing(CertificateBlock::at).reversed())
+                .toList();
+    }
+
+    public int count(String namespace) {
+        return blocks.matching(block -> block.certificate().namespace().equals(namespace))
+                .size();
+    }
+
+    public void add(CertificateBlock block, List<Change> conditions) throws IOException {
+        blocks.replace(key(block.certificate()), null, block, conditions);
+    }
+
+    public void remove(CertificateBlock block, List<Change> conditions) throws IOException {
+        blocks.replace(key(block.certificate()), block, null, conditions);
+    }
+
+    private static String key(MemberCertificate certificate) {
+        return key(certificate.member(), certificate.serial());
+    }
+
+    private static String key(String member, String serial) {
+        return member + "/" + serial;
+    }
 }

@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. A read costs one map lookup, and changes are atomic per namespace.
  */
 public final class TrustPolicies {
-    private final CertificateBlocklist blocklist;
+    private final BiPredicate<Caller, String> isBlocked;
     private final Map<NamespaceName, TrustPolicy> active = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
     private volatile Runnable onChange = () -> {};
@@ -36,15 +37,16 @@ public final class TrustPolicies {
 
     /** Creates an instance with an empty certificate blocklist. */
     public TrustPolicies() {
-        this(CertificateBlocklist.NONE);
+        this((holder, serial) -> false);
     }
 
     /**
-     * @param blocklist the certificate blocklist. Code that changes the blocklist must call {@link #advanceGeneration}
-     *     afterwards, so that open connections are checked again.
+     * @param isBlocked looks up a certificate's holder and serial number in the {@link CertificateBlocklist}. Code that
+     *     changes the blocklist must call {@link #advanceGeneration} afterwards, so that open connections are checked
+     *     again.
      */
-    public TrustPolicies(CertificateBlocklist blocklist) {
-        this.blocklist = blocklist;
+    public TrustPolicies(BiPredicate<Caller, String> isBlocked) {
+        this.isBlocked = isBlocked;
     }
 
     /**
@@ -91,7 +93,7 @@ public final class TrustPolicies {
 
     /** Returns whether an administrator has blocked this certificate. */
     boolean isBlocked(Caller holder, X509Certificate certificate) {
-        return blocklist.contains(holder, CallIdentity.serial(certificate));
+        return isBlocked.test(holder, CallIdentity.serial(certificate));
     }
 
     /** Stops serving a namespace, so that all of its callers are refused. */

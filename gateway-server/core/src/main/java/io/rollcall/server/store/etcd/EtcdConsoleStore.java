@@ -1,11 +1,11 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.adminui.ConsoleStore;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.store.Row;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.adminui.ConsoleStore;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,11 +3,13 @@ package io.rollcall.server.auth.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.ops.alarm.Alarms;
 import java.time.Clock;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiPredicate;
 
 /** Creates trust policies from files for tests. The files are not watched for changes. */
 public final class TestTrustPolicies {
@@ -15,10 +17,10 @@ public final class TestTrustPolicies {
 
     /** Loads the policies of all configured namespaces. Every JWKS must be a local file. */
     public static TrustPolicies of(IdentityConfig config, Clock clock) {
-        return of(config, clock, CertificateBlocklist.NONE);
+        return of(config, clock, (holder, serial) -> false);
     }
 
-    static TrustPolicies of(IdentityConfig config, Clock clock, CertificateBlocklist blocks) {
+    static TrustPolicies of(IdentityConfig config, Clock clock, BiPredicate<Caller, String> blocks) {
         TrustPolicies policies = new TrustPolicies(blocks);
         TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
             throw new AssertionError("loading keys from files must not start a thread");

@@ -4,12 +4,12 @@ import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.adminui.ConsoleStore.Change;
-import io.rollcall.adminui.ConsoleStore.Kind;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

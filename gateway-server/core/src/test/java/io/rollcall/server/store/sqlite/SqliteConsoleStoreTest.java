@@ -4,8 +4,8 @@ import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.adminui.ConsoleStore;
-import io.rollcall.adminui.ConsoleStore.Kind;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.server.store.ConsoleStoreContract;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,0 @@
-/**
- * The HTTPS server for the console and for Prometheus HTTP service discovery. It supports TLS 1.2/1.3 and HTTP/2, loads
- * its certificate from PEM files, disconnects slow clients, and limits the number of connections.
- */
-@NullMarked
-package io.rollcall.adminui.https;
-
-import org.jspecify.annotations.NullMarked;

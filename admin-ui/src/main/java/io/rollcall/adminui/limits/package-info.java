@@ -1,5 +1,0 @@
-/** Divides the web servers' shared resources, such as threads and memory, among users and namespaces (I4). */
-@NullMarked
-package io.rollcall.adminui.limits;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,117 @@
+package io.rollcall.server.limits;
+
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.QuotaChange;
+import io.rollcall.records.StoredRecords;
+import io.rollcall.records.WriteConflictException;
+import io.rollcall.server.config.RenamedSettings;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.Settings;
+import io.rollcall.server.namespace.NamespaceName;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the quota values that administrators have overridden in the console, keyed by namespace and quota name.
+ * Thread-safe.
+ */
+public final class QuotaOverrides implements NamespaceQuotas.Overrides {
+    private static final Logger log = LoggerFactory.getLogger(QuotaOverrides.class);
+
+    private final StoredRecords<QuotaChange> changes;
+    private volatile Consumer<NamespaceName> onChange = namespace -> {};
+
+    /** @throws IOException if the store is unreadable or corrupt */
+    public QuotaOverrides(ConsoleStore store) throws IOException {
+        changes = new StoredRecords<>(
+                store,
+                ConsoleStore.Kind.QUOTA_CHANGE,
+                QuotaChange.class,
+                change -> onChange.accept(new NamespaceName(change.namespace())));
+    }
+
+    /**
+     * Sets the listener that is called after an override is set or removed, on this gateway or another. The listener
+     * must not block.
+     */
+    public void onChange(Consumer<NamespaceName> listener) {
+        onChange = listener;
+    }
+
+    @Override
+    public Settings apply(NamespaceName namespace, Settings configured) {
+        Settings quotas = configured;
+        for (Setting<?> quota : Setting.quotas()) {
+            Optional<QuotaChange> change = find(namespace.value(), quota.name());
+            if (change.isPresent()) {
+                quotas = with(quotas, quota, change.get());
+            }
+        }
+        return quotas;
+    }
+
+    /**
+     * Applies an override, or logs an error and ignores the override if its value is invalid. A stored value can be
+     * invalid if it was saved by an earlier Rollcall version with less strict validation.
+     */
+    private static Settings with(Settings quotas, Setting<?> quota, QuotaChange change) {
+        try {
+            return quotas.withText(quota, change.value());
+        } catch (IllegalArgumentException e) {
+            log.error(
+                    "{}: the console override of {} to '{}' is no longer valid ({}); using the configured value",
+                    change.namespace(),
+                    quota,
+                    change.value(),
+                    e.getMessage());
+            return quotas;
+        }
+    }
+
+    public Optional<QuotaChange> find(String namespace, String quota) {
+        return changes.get(key(namespace, quota)).map(stored -> withName(stored, quota));
+    }
+
+    /** Returns the override with the quota's current name. The stored record may have a former name. */
+    private static QuotaChange withName(QuotaChange stored, String quota) {
+        return new QuotaChange(stored.namespace(), quota, stored.value(), stored.by(), stored.at(), stored.reason());
+    }
+
+    /** @param previous the override to replace, as returned by {@link #find} */
+    public void put(Optional<QuotaChange> previous, QuotaChange change, List<Change> conditions) throws IOException {
+        replace(change.namespace(), change.quota(), previous, change, conditions);
+    }
+
+    public void remove(QuotaChange override, List<Change> conditions) throws IOException {
+        replace(override.namespace(), override.quota(), Optional.of(override), null, conditions);
+    }
+
+    private void replace(
+            String namespace,
+            String quota,
+            Optional<QuotaChange> previous,
+            @Nullable QuotaChange next,
+            List<Change> conditions)
+            throws IOException {
+        String key = key(namespace, quota);
+        Optional<QuotaChange> stored = changes.get(key);
+        if (!stored.map(change -> withName(change, quota)).equals(previous)) {
+            throw new WriteConflictException();
+        }
+        changes.replace(key, stored.orElse(null), next, conditions);
+    }
+
+    /**
+     * Returns the storage key of an override. If the quota setting has been renamed, the key uses the setting's
+     * original name, so that existing overrides are still found.
+     */
+    private static String key(String namespace, String quota) {
+        return namespace + "/" + RenamedSettings.originalName(quota);
+    }
+}

@@ -1,0 +1,55 @@
+package io.rollcall.https;
+
+import io.rollcall.https.limits.Caller;
+import io.rollcall.https.limits.LimitExceededException;
+import io.rollcall.https.limits.SharedPool.Permit;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/** A request and the means to respond to it. Exactly one response must be sent, and sending never blocks. */
+record Exchange(Caller caller, Request request, Response response, Callback callback) {
+
+    /** Sends the response that a handler has produced, and charges the response's memory to the caller. */
+    void send(BufferedResponse buffered, RequestLimiter limiter) {
+        if (buffered.isUnbuffered()) {
+            callback.succeeded();
+        } else if (request.removeAttribute(StreamedBody.ATTRIBUTE) instanceof StreamedBody body) {
+            stream(body, limiter);
+        } else {
+            ByteBuffer body = buffered.takeBody();
+            Permit memory = limiter.buffer(caller, body.remaining());
+            response.write(true, body, Callback.from(memory::close, callback));
+        }
+    }
+
+    private void stream(StreamedBody body, RequestLimiter limiter) {
+        try {
+            Permit memory = limiter.download(caller, body.retainedBytes());
+            body.send(response, task -> limiter.execute(caller, task), Callback.from(memory::close, callback));
+        } catch (LimitExceededException e) {
+            refuse(e);
+        }
+    }
+
+    /** Refuses the request with a short text, because rendering an error page would need the exhausted resources. */
+    void refuse(LimitExceededException refusal) {
+        boolean isJson = Problem.isJson(request.getHttpURI().getPath());
+        String body = isJson ? Problem.toJson(refusal) : refusal.getMessage() + "\n";
+        response.reset();
+        response.setStatus(refusal.getStatus());
+        SecurityHeaders.forEach(Request.getServerName(request), response.getHeaders()::put);
+        response.getHeaders()
+                .put(HttpHeader.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS)
+                .put(HttpHeader.CONTENT_TYPE, isJson ? "application/json" : "text/plain; charset=utf-8");
+        response.write(true, StandardCharsets.UTF_8.encode(body), callback);
+    }
+
+    /** Responds with Jetty's error page for the status. */
+    void sendError(int status) {
+        Response.writeError(request, response, callback, status);
+    }
+}

@@ -1,0 +1,40 @@
+package io.rollcall.https;
+
+import java.nio.charset.StandardCharsets;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Responds to requests that Jetty itself refuses, such as malformed ones. The response has the usual security headers
+ * and a single line of plain text with the status. The response never echoes any part of the request.
+ */
+final class PlainTextErrorHandler implements Request.Handler {
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        SecurityHeaders.forEach(Request.getServerName(request), (name, value) -> response.getHeaders()
+                .put(new HttpField(name, value)));
+        if (HttpMethod.CONNECT.is(request.getMethod())
+                && request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_2) {
+            // After a CONNECT request, Jetty keeps the connection open for a tunnel, even if the request was refused
+            // and the client sent "Connection: close". Close the connection explicitly, as RFC 9112 §9.6 requires.
+            response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
+        }
+        int status = response.getStatus();
+        if (HttpStatus.hasNoBody(status)) {
+            callback.succeeded();
+            return true;
+        }
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
+        String line = status + " " + HttpStatus.getMessage(status) + "\n";
+        response.write(true, StandardCharsets.UTF_8.encode(line), callback);
+        return true;
+    }
+}

@@ -1,0 +1,102 @@
+package io.rollcall.https;
+
+import io.rollcall.https.limits.Caller;
+import io.rollcall.https.limits.FairExecutor;
+import io.rollcall.https.limits.LimitExceededException;
+import io.rollcall.https.limits.SharedPool;
+import io.rollcall.https.limits.SharedPool.Permit;
+import java.util.concurrent.Executor;
+
+/**
+ * Limits the requests, threads and response memory of each user and each namespace (I4). The limits leave room for a
+ * browser with 50 tabs, each of which has an event stream and a refresh request open. Thread-safe.
+ *
+ * <p>Health probes bypass these limits. They always find a thread, because the server has more threads than all other
+ * requests together may use.
+ */
+final class RequestLimiter {
+    private static final int THREADS_PER_NAMESPACE = 6;
+    private static final int TENANT_THREADS = 32;
+
+    /** Exceeds the number of threads that can wait for password checks and for the OIDC provider. */
+    private static final int ANONYMOUS_THREADS = 68;
+
+    /** The maximum number of threads that run handlers. Administrators and metrics scrapers each have a reserve. */
+    static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_NAMESPACE + ANONYMOUS_THREADS;
+
+    private static final int MAX_ANONYMOUS_TASKS = 2_000;
+    private static final long MIB = 1 << 20;
+
+    private final SharedPool requests = new SharedPool("open requests", 150, 300, 1_500);
+    private final SharedPool buffers = new SharedPool("unread responses", 8 * MIB, 16 * MIB, 64 * MIB);
+
+    /** Separate from {@link #buffers}, so that a user's pages keep working during a large download. */
+    private final SharedPool downloads = new SharedPool("downloads", 16 * MIB, 32 * MIB, 128 * MIB);
+
+    private final SharedPool anonymousTasks = undivided("requests without credentials", MAX_ANONYMOUS_TASKS);
+    private final FairExecutor authenticatedThreads;
+    private final FairExecutor anonymousThreads;
+
+    RequestLimiter(Executor executor) {
+        authenticatedThreads =
+                new FairExecutor(new SharedPool("threads", 3, THREADS_PER_NAMESPACE, TENANT_THREADS), executor);
+        anonymousThreads = new FairExecutor(undivided("threads", ANONYMOUS_THREADS), executor);
+    }
+
+    private static SharedPool undivided(String resource, int max) {
+        return new SharedPool(resource, Long.MAX_VALUE, Long.MAX_VALUE, max);
+    }
+
+    /**
+     * Counts a request until the permit is closed. Unauthenticated requests are counted by {@link ConnectionLimiter}
+     * instead.
+     *
+     * @throws LimitExceededException if the caller has too many open requests
+     */
+    Permit open(Caller caller) {
+        return caller.isAuthenticated() ? requests.acquire(caller, 1) : Permit.NONE;
+    }
+
+    /**
+     * Runs a task as soon as the caller may use another thread.
+     *
+     * @throws LimitExceededException if the caller is anonymous and too many anonymous tasks are waiting
+     */
+    void execute(Caller caller, Runnable task) {
+        if (caller.isAuthenticated()) {
+            authenticatedThreads.execute(caller, task);
+        } else if (caller.equals(Caller.PROBE)) {
+            task.run();
+        } else {
+            Permit waiting = anonymousTasks.acquire(caller, 1);
+            anonymousThreads.execute(caller, () -> {
+                waiting.close();
+                task.run();
+            });
+        }
+    }
+
+    /**
+     * Checks that the caller may have another response buffered. The check precedes the handler, because a response
+     * must not be discarded once the request has taken effect.
+     *
+     * @throws LimitExceededException if the caller has left too much unread
+     */
+    void requireBufferSpace(Caller caller) {
+        buffers.requireCapacity(caller);
+    }
+
+    /** Counts a buffered response until the permit is closed. */
+    Permit buffer(Caller caller, long bytes) {
+        return caller.isAuthenticated() ? buffers.charge(caller, bytes) : Permit.NONE;
+    }
+
+    /**
+     * Counts the data that a {@link StreamedBody} keeps in memory until the permit is closed.
+     *
+     * @throws LimitExceededException if the caller's downloads already hold too much
+     */
+    Permit download(Caller caller, long bytes) {
+        return downloads.acquire(caller, bytes);
+    }
+}

@@ -1,0 +1,40 @@
+package io.rollcall.https.limits;
+
+import java.util.Set;
+
+/**
+ * The party that is charged for a request's use of a {@link SharedPool}.
+ *
+ * @param user the name of the user or API token
+ * @param namespaces the namespaces that may be charged; never empty. A caller who belongs to no particular namespace
+ *     has a placeholder in parentheses, which cannot be the name of a real namespace.
+ * @param isReserved whether the caller uses reserved capacity, which tenants cannot exhaust
+ */
+public record Caller(String user, Set<String> namespaces, boolean isReserved) {
+    /** Stands for all clients without valid credentials. */
+    public static final Caller ANONYMOUS = reserved("(anonymous)");
+
+    /** Stands for all health probes. */
+    public static final Caller PROBE = reserved("(probes)");
+
+    /** Stands for all clients that are permitted to read the metrics. */
+    public static final Caller METRICS = reserved("(metrics)");
+
+    private static Caller reserved(String name) {
+        return new Caller(name, Set.of(name), true);
+    }
+
+    /** Returns the caller for an administrator of the whole gateway, who uses reserved capacity. */
+    public static Caller administrator(String user) {
+        return new Caller(user, Set.of("(administrators)"), true);
+    }
+
+    /** Returns a caller who belongs to a single namespace. */
+    public static Caller in(String namespace, String user) {
+        return new Caller(user, Set.of(namespace), false);
+    }
+
+    public boolean isAuthenticated() {
+        return !equals(ANONYMOUS) && !equals(PROBE);
+    }
+}

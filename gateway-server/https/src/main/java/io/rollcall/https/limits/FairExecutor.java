@@ -1,0 +1,71 @@
+package io.rollcall.https.limits;
+
+import io.rollcall.https.limits.SharedPool.Permit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs each caller's tasks on that caller's share of a thread pool. Further tasks wait without a thread, and callers
+ * take turns as threads become free. The user of this class must bound the number of waiting tasks. Thread-safe.
+ */
+public final class FairExecutor {
+    private final SharedPool threads;
+    private final Executor executor;
+
+    /** The waiting tasks of each caller. The caller whose turn is next comes first. */
+    private final Map<Caller, Deque<Runnable>> waiting = new LinkedHashMap<>();
+
+    /** @param threads limits the number of running tasks */
+    public FairExecutor(SharedPool threads, Executor executor) {
+        this.threads = threads;
+        this.executor = executor;
+    }
+
+    public void execute(Caller caller, Runnable task) {
+        synchronized (this) {
+            waiting.computeIfAbsent(caller, key -> new ArrayDeque<>()).add(task);
+        }
+        startTasks();
+    }
+
+    private void startTasks() {
+        for (Optional<Runnable> task = nextTask(); task.isPresent(); task = nextTask()) {
+            executor.execute(task.get());
+        }
+    }
+
+    /** Removes and returns the next task of the first caller who may use another thread. */
+    private synchronized Optional<Runnable> nextTask() {
+        for (Caller caller : waiting.keySet()) {
+            Optional<Permit> thread = threads.tryAcquire(caller);
+            if (thread.isPresent()) {
+                Runnable task = takeTurn(caller);
+                return Optional.of(() -> run(task, thread.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Runnable takeTurn(Caller caller) {
+        Deque<Runnable> tasks = Objects.requireNonNull(waiting.remove(caller));
+        Runnable task = tasks.remove();
+        if (!tasks.isEmpty()) {
+            waiting.put(caller, tasks);
+        }
+        return task;
+    }
+
+    private void run(Runnable task, Permit thread) {
+        try {
+            task.run();
+        } finally {
+            thread.close();
+            startTasks();
+        }
+    }
+}

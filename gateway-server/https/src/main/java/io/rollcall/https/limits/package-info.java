@@ -1,0 +1,5 @@
+/** Divides the web servers' shared resources, such as threads and memory, among users and namespaces (I4). */
+@NullMarked
+package io.rollcall.https.limits;
+
+import org.jspecify.annotations.NullMarked;

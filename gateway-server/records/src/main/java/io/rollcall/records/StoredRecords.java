@@ -1,0 +1,243 @@
+package io.rollcall.records;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A write-through cache of all records of one kind in a {@link ConsoleStore}. Changes made by other gateways that share
+ * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
+ * has that record. Thread-safe.
+ *
+ * @param <T> the Java record type that is stored
+ */
+public final class StoredRecords<T> {
+
+    private static final Logger log = LoggerFactory.getLogger(StoredRecords.class);
+
+    /**
+     * The JSON mapper for stored records. It writes only a Java record's components. When reading, it ignores unknown
+     * fields, because a newer gateway version may have added some.
+     */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .addModule(new JavaTimeModule())
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .visibility(PropertyAccessor.GETTER, Visibility.NONE)
+            .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .build();
+
+    private final ConsoleStore store;
+    private final Kind kind;
+    private final Class<T> type;
+    private final Consumer<T> onChange;
+    private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
+
+    /**
+     * The keys whose cached value may be newer than the store's next notification. The set is bounded, because a store
+     * that is not shared never sends the notification that removes a key.
+     */
+    private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
+            Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
+
+    /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
+    private record Cached<T>(T value, @Nullable String json) {}
+
+    /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
+    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type) throws IOException {
+        this(store, kind, type, changed -> {});
+    }
+
+    /**
+     * Loads the records and registers a change listener.
+     *
+     * @param onChange called with each added or removed record, after the change is visible and before
+     *     {@link #replace} returns. The callback may run on any thread and must not block or throw
+     */
+    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type, Consumer<T> onChange) throws IOException {
+        this.store = store;
+        this.kind = kind;
+        this.type = type;
+        this.onChange = onChange;
+        synchronized (this) { // Holding this lock makes onStoreChange() wait for the initial load.
+            for (Map.Entry<String, String> stored :
+                    store.all(kind, this::onStoreChange).entrySet()) {
+                try {
+                    byKey.put(
+                            stored.getKey(), new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue()));
+                } catch (JsonProcessingException e) {
+                    throw new IOException(
+                            "the console's stored " + kind + " record '" + stored.getKey()
+                                    + "' is damaged; restore console.db from a backup, or move console.db elsewhere and create an empty"
+                                    + " file named console.db.create to start"
+                                    + " with an empty database, which discards all accounts, API tokens, certificate blocks"
+                                    + " and quota overrides",
+                            e);
+                }
+            }
+        }
+    }
+
+    /**
+     * Applies a change reported by the store. After this gateway has written a record twice, the notification of the
+     * first write must not undo the second write in the cache, so the latest value is read from the store instead.
+     */
+    private synchronized void onStoreChange(String key, @Nullable String json) {
+        String latest = json;
+        if (Objects.equals(json, cachedJson(key))) {
+            aheadOfNotifications.remove(key);
+        } else if (aheadOfNotifications.contains(key)) {
+            try {
+                latest = store.get(kind, key);
+            } catch (IOException e) {
+                log.warn("Cannot read a console {} record; using the last reported value: {}", kind, e.getMessage());
+            }
+        }
+        try {
+            load(key, latest);
+        } catch (JsonProcessingException e) {
+            log.error(
+                    "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
+                    kind,
+                    key,
+                    e);
+        }
+    }
+
+    public Optional<T> get(String key) {
+        return Optional.ofNullable(byKey.get(key)).map(Cached::value);
+    }
+
+    /** Returns a copy of all records, in no particular order. */
+    public Collection<T> all() {
+        return byKey.values().stream().map(Cached::value).toList();
+    }
+
+    /** Returns a copy of the matching records, by key. */
+    public Map<String, T> matching(Predicate<T> filter) {
+        return byKey.entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue().value()))
+                .filter(entry -> filter.test(entry.getValue()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /**
+     * Returns a condition for another write. The condition holds if the record passes the test now, and is still
+     * unchanged at the time of the write.
+     */
+    public Change condition(String key, Predicate<T> test) {
+        Cached<T> cached = byKey.get(key);
+        // No record has an empty value, so a condition that expects one always fails.
+        return Change.check(kind, key, cached != null && test.test(cached.value()) ? cached.json() : "");
+    }
+
+    /**
+     * Creates, replaces or removes a record, first in the store and then in the cache.
+     *
+     * @param expected the record on which the caller based its decision, or null if there was none
+     * @param value the new record, or null to remove the record
+     * @param others conditions on other records, and changes to uncached records, for the same transaction
+     * @throws WriteConflictException if the record is no longer {@code expected}, or one of the other conditions fails;
+     *     {@link #get} then returns the latest record
+     */
+    public synchronized void replace(String key, @Nullable T expected, @Nullable T value, List<Change> others)
+            throws IOException {
+        if (!Objects.equals(expected, get(key).orElse(null))) {
+            throw new WriteConflictException();
+        }
+        String json = value == null ? null : toJson(value);
+        List<Change> changes = new ArrayList<>(others);
+        changes.add(new Change(kind, key, cachedJson(key), json));
+        if (!store.commit(changes)) {
+            reload(key);
+            throw new WriteConflictException();
+        }
+        aheadOfNotifications.add(key);
+        cache(key, value, json);
+    }
+
+    /**
+     * Like {@link #replace}, but if the store is unwritable, changes only the cache. That change is lost on restart.
+     *
+     * @return false if the write was refused because of a conflict
+     */
+    public synchronized boolean replaceBestEffort(
+            String key, @Nullable T expected, @Nullable T value, List<Change> others) {
+        try {
+            replace(key, expected, value, others);
+        } catch (WriteConflictException e) {
+            return false;
+        } catch (IOException e) {
+            log.warn(
+                    "Cannot store a change to a console {} record, so it will be lost when the gateway restarts: {}",
+                    kind,
+                    e.getMessage());
+            cache(key, value, cachedJson(key));
+        }
+        return true;
+    }
+
+    private void reload(String key) throws IOException {
+        String latest = store.get(kind, key);
+        if (!Objects.equals(latest, cachedJson(key))) {
+            aheadOfNotifications.add(key);
+            load(key, latest);
+        }
+    }
+
+    private @Nullable String cachedJson(String key) {
+        Cached<T> cached = byKey.get(key);
+        return cached == null ? null : cached.json();
+    }
+
+    private void load(String key, @Nullable String json) throws JsonProcessingException {
+        cache(key, json == null ? null : JSON.readValue(json, type), json);
+    }
+
+    private void cache(String key, @Nullable T value, @Nullable String json) {
+        if (value != null) {
+            byKey.put(key, new Cached<>(value, json));
+            onChange.accept(value);
+            return;
+        }
+        Cached<T> removed = byKey.remove(key);
+        if (removed != null) {
+            onChange.accept(removed.value());
+        }
+    }
+
+    private String toJson(T value) {
+        try {
+            return JSON.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot serialize a console record", e);
+        }
+    }
+}
