@@ -53,7 +53,7 @@ final class ConsolePort {
         GatewayReports reports = new GatewayReports(
                 parts.registry,
                 views,
-                config.settings(),
+                config.settings().leases(),
                 heartbeats,
                 new QuotaUsage(
                         identity.quotas,
@@ -77,7 +77,7 @@ final class ConsolePort {
                 actions,
                 identity.admission,
                 parts.sweeper::massFailure,
-                config.settings(),
+                config.settings().leases(),
                 core.changes,
                 core.alarms,
                 new OverviewConsole(parts.registry, parts.lastHour, nodes.endpoint::certificateExpiry),

@@ -51,7 +51,7 @@ final class IdentityComponents {
         quotas.refresh();
         admission = new AdmissionConsole(blocks, overrides, quotas, core.clock);
         trust = new ClientTrustManager(policies, core.clock);
-        connections = new Connections(policies, quotas, trust, tokens, core.audit.access(), core.clock);
+        connections = new Connections(policies, quotas::maxConnections, trust, tokens, core.audit.access(), core.clock);
         authenticator = new Authenticator(trust, connections, tokens, core.audit.access());
     }
 }

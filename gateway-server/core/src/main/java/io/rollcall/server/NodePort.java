@@ -40,6 +40,7 @@ import io.rollcall.server.ops.metrics.GatewayMetrics;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.transport.GrpcEndpoint;
 import io.rollcall.server.transport.SocketTracker;
+import io.rollcall.server.transport.TransportSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +117,7 @@ final class NodePort {
         List<ServerStreamTracer.Factory> tracers =
                 List.of(metrics.newCallMetrics(services, core.ticker), new InboundBuffering(), memory);
         endpoint = new GrpcEndpoint(
-                config.settings(),
+                TransportSettings.from(config.settings()),
                 DRAIN_TIMEOUT,
                 identity.trust,
                 sockets,
@@ -146,7 +147,7 @@ final class NodePort {
                         parts.registry,
                         parts.leases,
                         renewer,
-                        config.settings(),
+                        config.settings().leases(),
                         identity.quotas,
                         parts.lostBranches,
                         core.threads.lists,

@@ -40,10 +40,7 @@ final class RegistryComponents {
             Closer closer)
             throws IOException {
         leases = new Leases(core.ticker);
-        feed = new Feed(
-                namespace -> identity.quotas.of(namespace).get(Setting.QUOTA_WATCHERS),
-                core.threads.watchers,
-                core.ticker);
+        feed = new Feed(namespace -> identity.quotas.of(namespace).watchers(), core.threads.watchers, core.ticker);
         duplicates = new DuplicateNodeDetector(core.alarms, config.get(Setting.HEARTBEAT_INTERVAL), core.ticker);
         lastHour = new LastHour(config.get(Setting.HISTORY_MEMORY), core.clock);
         List<RegistryListener> listeners = new ArrayList<>(
@@ -57,7 +54,7 @@ final class RegistryComponents {
         }
         identity.policies.onServed(registry::serve, registry::unserve);
         lostBranches = new LostBranchDetector(core.alarms, core.ticker);
-        sweeper = new LeaseSweeper(registry, leases, config.settings(), core.ticker, core.clock);
+        sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), core.ticker, core.clock);
     }
 
     /** Returns the components that the xDS API depends on. */
@@ -65,7 +62,7 @@ final class RegistryComponents {
         return new XdsContext(
                 feed,
                 core.audit.xds(),
-                namespace -> identity.quotas.of(namespace).get(Setting.QUOTA_BUFFERED_BYTES),
+                namespace -> identity.quotas.of(namespace).bufferedBytes(),
                 core.threads.timers,
                 core.clock,
                 core.ticker);

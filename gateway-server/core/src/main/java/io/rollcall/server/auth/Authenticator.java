@@ -130,7 +130,8 @@ public final class Authenticator {
         Authentication last = connection.lastAuthentication();
         VerifiedToken lastToken = last == null ? null : last.token();
         try {
-            VerifiedToken verified = tokens.verify(connection, policy, singleValue(authorization), lastToken, now);
+            VerifiedToken verified =
+                    tokens.verify(connection.presenter(), policy, singleValue(authorization), lastToken, now);
             if (last != null && verified.equals(lastToken)) {
                 return last;
             }

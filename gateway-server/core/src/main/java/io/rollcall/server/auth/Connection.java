@@ -2,14 +2,12 @@ package io.rollcall.server.auth;
 
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.auth.token.TokenPresenter;
 import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.ClientTrustManager.Validation;
 import io.rollcall.server.error.RefusedException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Connection {
     private final Caller caller;
     private final CallIdentity identity;
-    private final String thumbprint;
+    private final TokenPresenter presenter;
     private final Supplier<X509Certificate[]> chain;
     private final Runnable disconnect;
     private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
@@ -32,7 +30,6 @@ public final class Connection {
     private final Authentication certificateOnly;
     private volatile @Nullable Authentication last;
     private volatile boolean skipNextSweep;
-    private volatile long lastFreeVerificationMillis;
     private final AtomicReference<@Nullable RefusedException> refusal = new AtomicReference<>();
 
     /**
@@ -42,7 +39,7 @@ public final class Connection {
      * @param disconnect closes the connection after pending data is sent. This callback must not block and may run more
      *     than once.
      */
-    public Connection(
+    Connection(
             Validation validation,
             X509Certificate leaf,
             Supplier<X509Certificate[]> chain,
@@ -51,7 +48,7 @@ public final class Connection {
             throws CertificateEncodingException {
         this.caller = validation.id().caller();
         this.identity = new CallIdentity(caller, validation.id().toString(), address, CallIdentity.serial(leaf), "");
-        this.thumbprint = thumbprint(leaf);
+        this.presenter = new TokenPresenter(identity.id(), leaf);
         this.chain = chain;
         this.validation = validation;
         this.disconnect = disconnect;
@@ -62,15 +59,8 @@ public final class Connection {
         return caller;
     }
 
-    public String spiffeId() {
-        return identity.id();
-    }
-
-    /**
-     * Returns the certificate's {@code x5t#S256} thumbprint: its SHA-256 hash in unpadded base64url (RFC 8705 §3.1).
-     */
-    public String thumbprint() {
-        return thumbprint;
+    TokenPresenter presenter() {
+        return presenter;
     }
 
     /** Returns the chain as the client sent it, leaf first. Each call returns new objects. */
@@ -94,15 +84,6 @@ public final class Connection {
     @Nullable
     Authentication lastAuthentication() {
         return last;
-    }
-
-    /** Returns when a token was last verified without charging the {@code SignatureBudget}, or 0 if none was. */
-    public long lastFreeVerificationMillis() {
-        return lastFreeVerificationMillis;
-    }
-
-    public void setLastFreeVerificationMillis(long millis) {
-        lastFreeVerificationMillis = millis;
     }
 
     Authentication accept(VerifiedToken token) {
@@ -165,14 +146,5 @@ public final class Connection {
         streams.forEach(stream -> stream.abort(reason));
         disconnect.run();
         return isFirst;
-    }
-
-    private static String thumbprint(X509Certificate certificate) throws CertificateEncodingException {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
     }
 }

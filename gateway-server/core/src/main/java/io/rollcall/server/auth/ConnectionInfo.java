@@ -24,7 +24,7 @@ public record ConnectionInfo(String spiffeId, String address, CertificateInfo ce
         Authentication last = connection.lastAuthentication();
         VerifiedToken token = last == null ? null : last.token();
         return new ConnectionInfo(
-                connection.spiffeId(),
+                connection.identity().id(),
                 connection.identity().address(),
                 CertificateInfo.of(connection.chain()[0]),
                 Optional.ofNullable(token)

@@ -7,10 +7,8 @@ import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicy;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.namespace.NamespaceName;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -21,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +52,7 @@ public final class Connections {
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     private final TrustPolicies policies;
-    private final NamespaceQuotas quotas;
+    private final ToIntFunction<NamespaceName> maxConnections;
     private final ClientTrustManager trust;
     private final TokenCache tokens;
     private final IdentityListener listener;
@@ -63,19 +62,19 @@ public final class Connections {
     private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
 
     /**
-     * @param quotas provides the connection limit of each namespace
+     * @param maxConnections provides the connection limit of each namespace
      * @param listener notified when a connection is refused or closed by the gateway
      * @param clock used to detect certificates and tokens that expire while a connection is open
      */
     public Connections(
             TrustPolicies policies,
-            NamespaceQuotas quotas,
+            ToIntFunction<NamespaceName> maxConnections,
             ClientTrustManager trust,
             TokenCache tokens,
             IdentityListener listener,
             Clock clock) {
         this.policies = policies;
-        this.quotas = quotas;
+        this.maxConnections = maxConnections;
         this.trust = trust;
         this.tokens = tokens;
         this.listener = listener;
@@ -90,7 +89,7 @@ public final class Connections {
     void opened(Connection connection) {
         byCaller.merge(connection.caller(), List.of(connection), Connections::concat);
         NamespaceName namespace = connection.caller().namespace();
-        int limit = quotas.of(namespace).get(Setting.QUOTA_CONNECTIONS);
+        int limit = maxConnections.applyAsInt(namespace);
         if (add(namespace, connection) > limit) {
             RefusedException full = Refusal.TOO_MANY_CONNECTIONS
                     .because("this namespace has too many open connections (expected: at most " + limit + ")")
@@ -181,9 +180,7 @@ public final class Connections {
         }
         TrustPolicy policy = policies.find(connection.caller().namespace());
         if (policy == null) {
-            throw close(
-                    connection,
-                    revoked("this namespace is no longer served").diagnosedAs(Reason.NAMESPACE_UNKNOWN, ""));
+            throw close(connection, RefusedException.namespaceNotServed());
         }
         if (policy.generation() != connection.validation().generation()) {
             try {
@@ -197,7 +194,8 @@ public final class Connections {
                 Reason cause = e instanceof CertificateRefusedException refused ? refused.reason() : Reason.OTHER;
                 throw close(
                         connection,
-                        revoked("this connection's certificate was revoked; get a new certificate")
+                        Refusal.CREDENTIAL_REVOKED
+                                .because("this connection's certificate was revoked; get a new certificate")
                                 .diagnosedAs(cause, e.getMessage()));
             }
         }
@@ -215,7 +213,7 @@ public final class Connections {
         TrustPolicy policy = requireValid(connection, now);
         if (token != null) {
             try {
-                var unused = tokens.verify(connection, policy, token.header(), token, now);
+                var unused = tokens.verify(connection.presenter(), policy, token.header(), token, now);
             } catch (RefusedException e) {
                 closeIfRevoked(connection, e);
                 throw e;
@@ -258,10 +256,6 @@ public final class Connections {
         if (refused.refusal() == Refusal.CREDENTIAL_REVOKED) {
             var unused = close(connection, refused);
         }
-    }
-
-    private static RefusedException revoked(String reason) {
-        return Refusal.CREDENTIAL_REVOKED.because(reason);
     }
 
     private RefusedException close(Connection connection, RefusedException reason) {

@@ -2,6 +2,7 @@ package io.rollcall.server.auth;
 
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.trust.KeySetListener;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.List;
  * Receives authentication events for connections, tokens and signing keys. Methods may be called on event loops, so
  * they must not block or throw.
  */
-public interface IdentityListener {
+public interface IdentityListener extends KeySetListener {
     /** A listener that ignores all events. */
     IdentityListener NOOP = new IdentityListener() {
         @Override
@@ -49,20 +50,6 @@ public interface IdentityListener {
      * no longer valid, or because the namespace has too many connections.
      */
     void disconnected(CallIdentity identity, RefusedException reason);
-
-    /** Called when a JWKS fetch shows that a namespace's signing keys have changed. The new keys are already active. */
-    void keysFetched(NamespaceName namespace);
-
-    /**
-     * Called when a newly activated JWKS contains keys that the gateway ignores. This method is not called again for
-     * the namespace until the set of ignored keys changes.
-     *
-     * @param used the number of keys in use
-     * @param ignored the number of ignored keys
-     * @param reasons why each key is ignored, without any key material. The list is truncated if there are many ignored
-     *     keys.
-     */
-    void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons);
 
     /**
      * Called when a socket is closed before the end of its handshake because too many connections are open.

@@ -34,7 +34,7 @@ public final class OpenStream {
     void requireValid(TokenCache tokens, TrustPolicy policy, long now) {
         VerifiedToken last = token;
         if (last != null || policy.needsToken(required)) {
-            token = tokens.verify(connection, policy, last == null ? null : last.header(), last, now);
+            token = tokens.verify(connection.presenter(), policy, last == null ? null : last.header(), last, now);
         }
     }
 

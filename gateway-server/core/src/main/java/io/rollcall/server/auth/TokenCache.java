@@ -3,6 +3,7 @@ package io.rollcall.server.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.auth.token.TokenKey;
+import io.rollcall.server.auth.token.TokenPresenter;
 import io.rollcall.server.auth.token.TokenVerifier;
 import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.TrustPolicy;
@@ -57,7 +58,7 @@ public final class TokenCache {
      *     this connection earlier but a change to the keys or the trust policy has invalidated it.
      */
     public VerifiedToken verify(
-            Connection connection,
+            TokenPresenter presenter,
             TrustPolicy policy,
             @Nullable String header,
             @Nullable VerifiedToken last,
@@ -70,7 +71,7 @@ public final class TokenCache {
         }
         TokenKey knownSigner = last != null && last.header().equals(header) ? last.signer() : null;
         try {
-            return lookUp(connection, policy, header, knownSigner, now);
+            return lookUp(presenter, policy, header, knownSigner, now);
         } catch (RefusedException e) {
             boolean wasValid = knownSigner != null;
             if (wasValid && e.refusal() != Refusal.TOKEN_EXPIRED && e.refusal() != Refusal.KEYS_UNAVAILABLE) {
@@ -83,7 +84,7 @@ public final class TokenCache {
     }
 
     private VerifiedToken lookUp(
-            Connection connection, TrustPolicy policy, String header, @Nullable TokenKey knownSigner, long now) {
+            TokenPresenter presenter, TrustPolicy policy, String header, @Nullable TokenKey knownSigner, long now) {
         if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             throw TokenVerifier.malformed("expected 'Bearer <JWT>'");
         }
@@ -96,13 +97,13 @@ public final class TokenCache {
         if (token.trim().length() < token.length()) {
             throw TokenVerifier.malformed("has leading or trailing whitespace or control characters");
         }
-        CacheKey key = new CacheKey(connection.thumbprint(), header);
+        CacheKey key = new CacheKey(presenter.thumbprint(), header);
         VerifiedToken cached = cache.getIfPresent(key);
         if (cached != null && cached.isValidFor(header, policy.generation(), now)) {
             return cached;
         }
         verifications.increment();
-        TokenVerifier.Result result = policy.tokens().verify(token, connection, knownSigner, Instant.ofEpochMilli(now));
+        TokenVerifier.Result result = policy.tokens().verify(token, presenter, knownSigner, Instant.ofEpochMilli(now));
         VerifiedToken verified =
                 new VerifiedToken(header, result.id(), result.signer(), policy.generation(), result.validUntilMillis());
         cache.put(key, verified);

@@ -50,7 +50,7 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
 
     /** Returns the rules for validating certificates and tokens. */
     public IdentityConfig identity() {
-        return new IdentityConfig(settings, namespaces);
+        return IdentityConfig.from(settings, namespaces);
     }
 
     /**

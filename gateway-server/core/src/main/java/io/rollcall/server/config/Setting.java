@@ -37,12 +37,7 @@ public final class Setting<T> {
         /** The change requires a restart. */
         AT_START,
         /** The change takes effect on reload. */
-        LIVE,
-        /**
-         * The change takes effect on reload, and causes the gateway to rebuild every namespace's trust policy (the
-         * rules for accepting certificates and tokens).
-         */
-        TRUST
+        LIVE
     }
 
     /** Parses a value, resolving relative paths against the given directory. */
@@ -53,7 +48,7 @@ public final class Setting<T> {
 
     public static final Setting<Boolean> DEV = flag(
             "dev",
-            ReloadMode.TRUST,
+            ReloadMode.LIVE,
             "Enable development mode, which accepts development CAs and allows connecting to etcd without"
                     + " TLS. Never use it in production.");
     public static final Setting<String> HOST = new Setting<>(
@@ -287,19 +282,19 @@ public final class Setting<T> {
             "Path to the PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1).");
     public static final Setting<String> TRUST_DOMAIN = text(
                     "trust-domain",
-                    ReloadMode.TRUST,
+                    ReloadMode.LIVE,
                     null,
                     "SPIFFE trust domain that all client certificates must belong to.")
             .clusterWide();
     public static final Setting<String> AUDIENCE = text(
                     "audience",
-                    ReloadMode.TRUST,
+                    ReloadMode.LIVE,
                     "rollcall-gateway",
                     "Value that the aud claim of every token must contain.")
             .clusterWide();
     public static final Setting<Duration> MAX_TOKEN_LIFETIME = duration(
             "max-token-lifetime",
-            ReloadMode.TRUST,
+            ReloadMode.LIVE,
             "1h",
             "1s",
             "366d",
@@ -307,14 +302,14 @@ public final class Setting<T> {
                     + " either its iat claim or the current time.");
     public static final Setting<Duration> JWKS_REFRESH = duration(
             "jwks-refresh",
-            ReloadMode.TRUST,
+            ReloadMode.LIVE,
             "60s",
             "1s",
             "1h",
             "Interval at which token signing keys are fetched from JWKS URLs.");
     public static final Setting<Duration> JWKS_OUTAGE_TOLERANCE = duration(
             "jwks-outage-tolerance",
-            ReloadMode.TRUST,
+            ReloadMode.LIVE,
             "1h",
             "1s",
             "7d",
@@ -834,10 +829,6 @@ public final class Setting<T> {
 
     boolean isQuota() {
         return name.startsWith(QUOTA_PREFIX);
-    }
-
-    ReloadMode reloadMode() {
-        return reloadMode;
     }
 
     /** Returns whether a change takes effect without a restart. */

@@ -1,14 +1,15 @@
 package io.rollcall.server.config;
 
+import io.rollcall.server.liveness.LeaseSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable set of {@link Setting} values. Backed by an array, because settings are read on every RPC. */
+/** An immutable set of {@link Setting} values. Features take typed records that are built from these values. */
 public final class Settings {
     /** Indexed by {@link Setting#index}. An element is null if the setting has no value. */
     private final @Nullable Object[] values;
@@ -55,27 +56,26 @@ public final class Settings {
         return with(setting, setting.parse(text, Path.of("")));
     }
 
-    /** Returns a copy that contains only the quota settings. */
-    Settings quotas() {
-        return only(Setting::isQuota);
+    /** Returns the timing of heartbeats and leases. */
+    public LeaseSettings leases() {
+        Duration interval = get(Setting.HEARTBEAT_INTERVAL);
+        return new LeaseSettings(
+                interval,
+                get(Setting.NODE_TIMEOUT),
+                get(Setting.SUSPECT_AFTER).orElse(interval.multipliedBy(5).dividedBy(2)),
+                get(Setting.STREAM_GRACE),
+                get(Setting.FAILED_RETENTION));
     }
 
-    private Settings only(Predicate<Setting<?>> filter) {
+    /** Returns a copy that contains only the quota settings. */
+    Settings quotas() {
         @Nullable Object[] filtered = values.clone();
         for (Setting<?> setting : Setting.all()) {
-            if (!filter.test(setting)) {
+            if (!setting.isQuota()) {
                 filtered[setting.index()] = null;
             }
         }
         return new Settings(filtered);
-    }
-
-    /**
-     * Returns whether this object and {@code other} have equal values for every setting that has the given reload mode.
-     */
-    boolean isSame(Setting.ReloadMode reloadMode, Settings other) {
-        return only(setting -> setting.reloadMode() == reloadMode)
-                .equals(other.only(setting -> setting.reloadMode() == reloadMode));
     }
 
     boolean isSame(Setting<?> setting, Settings other) {

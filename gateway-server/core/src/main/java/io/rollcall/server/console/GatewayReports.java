@@ -8,8 +8,7 @@ import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.auth.trust.TrustPolicies;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
+import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -34,7 +33,7 @@ public final class GatewayReports implements ConsoleReports {
 
     private final Registry registry;
     private final NodeViews views;
-    private final Settings settings;
+    private final LeaseSettings settings;
     private final HeartbeatRecorder heartbeats;
     private final QuotaUsage quotas;
     private final Credentials credentials;
@@ -53,7 +52,7 @@ public final class GatewayReports implements ConsoleReports {
     public GatewayReports(
             Registry registry,
             NodeViews views,
-            Settings settings,
+            LeaseSettings settings,
             HeartbeatRecorder heartbeats,
             QuotaUsage quotas,
             Credentials credentials,
@@ -98,8 +97,8 @@ public final class GatewayReports implements ConsoleReports {
                 node.statusSince(),
                 node.epoch(),
                 incarnation.implicit() ? 0 : incarnation.number(),
-                settings.get(Setting.HEARTBEAT_INTERVAL),
-                settings.get(Setting.NODE_TIMEOUT),
+                settings.heartbeatInterval(),
+                settings.nodeTimeout(),
                 connections(namespace, node.id()),
                 heartbeats.of(namespace, node.id()));
     }

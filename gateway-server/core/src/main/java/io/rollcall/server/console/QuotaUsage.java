@@ -30,7 +30,7 @@ public record QuotaUsage(
 
     List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
         OpenCalls.Usage use = calls.apply(namespace);
-        Rows rows = new Rows(namespace, quotas.of(namespace), quotas.configured(namespace));
+        Rows rows = new Rows(namespace, quotas.effective(namespace), quotas.configured(namespace));
         return List.of(
                 rows.count("live nodes", Setting.QUOTA_NODES, state.liveCount()),
                 rows.count(

@@ -5,9 +5,8 @@ import io.rollcall.adminui.ConsoleAdmission;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.Version;
+import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -39,7 +38,7 @@ public final class RegistryConsole implements ConsoleBackend {
     private final ConsoleReports reports;
     private final ConsoleActions actions;
     private final ConsoleAdmission admission;
-    private final Settings settings;
+    private final LeaseSettings settings;
     private final ConsoleChanges changes;
     private final OverviewBackend overview;
     private final Supplier<String> metrics;
@@ -78,7 +77,7 @@ public final class RegistryConsole implements ConsoleBackend {
             ConsoleActions actions,
             ConsoleAdmission admission,
             Function<NamespaceName, Optional<MassFailure>> massFailure,
-            Settings settings,
+            LeaseSettings settings,
             ConsoleChanges changes,
             Alarms alarms,
             OverviewBackend overview,
@@ -192,8 +191,8 @@ public final class RegistryConsole implements ConsoleBackend {
                 state.nodes().values().stream()
                         .map(node -> views.of(namespace.name(), state, node))
                         .toList(),
-                settings.get(Setting.HEARTBEAT_INTERVAL),
-                settings.get(Setting.NODE_TIMEOUT));
+                settings.heartbeatInterval(),
+                settings.nodeTimeout());
     }
 
     private NamespaceSummary summary(NamespaceName name, NamespaceState state) {

@@ -45,6 +45,18 @@ public final class RefusedException extends RuntimeException {
                 .retryAfter(OUT_OF_MEMORY_RETRY_DELAY);
     }
 
+    /** Returns the refusal for the open calls and connections of a namespace that the gateway has stopped serving. */
+    public static RefusedException namespaceNotServed() {
+        return Refusal.CREDENTIAL_REVOKED
+                .because("this namespace is no longer served")
+                .diagnosedAs(Cause.NAMESPACE_UNKNOWN, "");
+    }
+
+    /** The audit log records the same cause for a handshake with a certificate of such a namespace. */
+    private enum Cause {
+        NAMESPACE_UNKNOWN
+    }
+
     /** Returns the same refusal with a retry delay for the caller. */
     public RefusedException retryAfter(Duration delay) {
         return new RefusedException(refusal, getMessage(), delay, diagnosis);

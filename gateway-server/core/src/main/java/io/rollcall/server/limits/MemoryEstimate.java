@@ -1,6 +1,5 @@
 package io.rollcall.server.limits;
 
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import java.util.Collection;
 import java.util.Optional;
@@ -61,24 +60,24 @@ public record MemoryEstimate(long heapBytes, long directBytes) {
 
     private static final int MIB = 1 << 20;
 
-    static MemoryEstimate of(Settings quotas) {
+    static MemoryEstimate of(Quotas quotas) {
         return new MemoryEstimate(
-                quotas.get(Setting.QUOTA_CALL_MEMORY)
-                        + quotas.get(Setting.QUOTA_BUFFERED_BYTES)
-                        + (long) CONNECTION_BYTES * quotas.get(Setting.QUOTA_CONNECTIONS)
-                        + (long) NODE_BYTES * quotas.get(Setting.QUOTA_NODES)
-                        + METADATA_FACTOR * quotas.get(Setting.QUOTA_METADATA)
-                        + (long) NODE_ID_BYTES * quotas.get(Setting.QUOTA_NODE_IDS)
+                quotas.callMemory()
+                        + quotas.bufferedBytes()
+                        + (long) CONNECTION_BYTES * quotas.connections()
+                        + (long) NODE_BYTES * quotas.registry().nodes()
+                        + METADATA_FACTOR * quotas.registry().metadataBytes()
+                        + (long) NODE_ID_BYTES * quotas.registry().nodeIds()
                         + FIXED_BYTES,
-                quotas.get(Setting.QUOTA_BUFFERED_BYTES));
+                quotas.bufferedBytes());
     }
 
     /** Returns the estimate for a gateway that serves namespaces with the given quotas. */
     public static MemoryEstimate of(Collection<Settings> namespaces) {
         long heap = BASE_HEAP_BYTES;
         long direct = BASE_DIRECT_BYTES;
-        for (Settings quotas : namespaces) {
-            MemoryEstimate estimate = of(quotas);
+        for (Settings settings : namespaces) {
+            MemoryEstimate estimate = of(Quotas.from(settings));
             heap += estimate.heapBytes;
             direct += estimate.directBytes;
         }

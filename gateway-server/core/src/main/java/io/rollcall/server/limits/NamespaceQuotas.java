@@ -4,6 +4,7 @@ import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class NamespaceQuotas {
     private final Overrides overrides;
     private volatile Map<NamespaceName, Settings> configured;
     private volatile Map<NamespaceName, Settings> effective = Map.of();
+    private volatile Map<NamespaceName, Quotas> typed = Map.of();
 
     /** Creates an instance without overrides. */
     public NamespaceQuotas(Map<NamespaceName, Settings> configured) {
@@ -62,6 +64,8 @@ public final class NamespaceQuotas {
         Map<NamespaceName, Settings> all = new HashMap<>();
         configured.forEach((namespace, quotas) -> all.put(namespace, overrides.apply(namespace, quotas)));
         effective = Map.copyOf(all);
+        typed = all.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> Quotas.from(entry.getValue())));
     }
 
     /** Returns whether the namespace has been configured at any time since the gateway started. */
@@ -74,8 +78,18 @@ public final class NamespaceQuotas {
      *
      * @throws IllegalArgumentException if the namespace is unknown
      */
-    public Settings of(NamespaceName namespace) {
+    public Quotas of(NamespaceName namespace) {
+        return require(typed.get(namespace), namespace);
+    }
+
+    /** Returns the same values as {@link #of} by setting, for the console's quota editor. */
+    public Settings effective(NamespaceName namespace) {
         return require(effective.get(namespace), namespace);
+    }
+
+    /** Returns the namespace's effective limit on open connections. */
+    public int maxConnections(NamespaceName namespace) {
+        return of(namespace).connections();
     }
 
     /**
@@ -87,7 +101,7 @@ public final class NamespaceQuotas {
         return require(configured.get(namespace), namespace);
     }
 
-    private static Settings require(@Nullable Settings found, NamespaceName namespace) {
+    private static <T> T require(@Nullable T found, NamespaceName namespace) {
         if (found == null) {
             throw new IllegalArgumentException("cannot look up quotas: unknown namespace " + namespace);
         }

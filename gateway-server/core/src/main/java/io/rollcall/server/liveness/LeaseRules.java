@@ -1,13 +1,10 @@
 package io.rollcall.server.liveness;
 
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.liveness.Lease.BrokenStream;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -26,24 +23,18 @@ final class LeaseRules {
     private final long failedRetention;
     private final long nearlyOverdueAfter;
 
-    LeaseRules(Settings settings, GatewayPauses pauses) {
+    LeaseRules(LeaseSettings settings, GatewayPauses pauses) {
         this.pauses = pauses;
-        this.timeout = settings.get(Setting.NODE_TIMEOUT).toNanos();
-        this.suspectAfter = suspectAfter(settings).toNanos();
+        this.timeout = settings.nodeTimeout().toNanos();
+        this.suspectAfter = settings.suspectAfter().toNanos();
         this.suspicionThreshold = Math.min(suspectAfter, timeout);
-        this.streamGrace = settings.get(Setting.STREAM_GRACE).toNanos();
-        this.failedRetention = settings.get(Setting.FAILED_RETENTION).toNanos();
+        this.streamGrace = settings.streamGrace().toNanos();
+        this.failedRetention = settings.failedRetention().toNanos();
         // Nodes that fail at the same time reach their timeouts within one heartbeat interval of each other. A mass
         // failure must be detected before the first node expires, so count a node as unresponsive one interval before
         // its timeout.
         this.nearlyOverdueAfter =
-                Math.max(timeout - settings.get(Setting.HEARTBEAT_INTERVAL).toNanos(), suspicionThreshold);
-    }
-
-    /** Returns the time without heartbeats after which a node is suspected. */
-    static Duration suspectAfter(Settings settings) {
-        return settings.get(Setting.SUSPECT_AFTER)
-                .orElse(settings.get(Setting.HEARTBEAT_INTERVAL).multipliedBy(5).dividedBy(2));
+                Math.max(timeout - settings.heartbeatInterval().toNanos(), suspicionThreshold);
     }
 
     /**

@@ -1,8 +1,6 @@
 package io.rollcall.server.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
@@ -23,9 +21,9 @@ import java.util.function.Supplier;
  *
  * <p>A node is suspected when it misses heartbeats, or when its heartbeat stream closes and no heartbeat follows within
  * a grace period. The node becomes active again with its next heartbeat. The node's lease expires, and the node is
- * marked failed, when no heartbeat has arrived for longer than {@link Setting#NODE_TIMEOUT}, excluding the gateway's
+ * marked failed, when no heartbeat has arrived for longer than {@link LeaseSettings#nodeTimeout}, excluding the gateway's
  * own pauses ({@link GatewayPauses}). A failed node is removed from the node list after
- * {@link Setting#FAILED_RETENTION}.
+ * {@link LeaseSettings#failedRetention}.
  *
  * <p>A dedicated thread checks the leases and seals those that have timed out. A sealed lease cannot be renewed while
  * its expiry is being committed. The registry's writer thread then commits the status changes and ends the sealed
@@ -43,7 +41,7 @@ public final class LeaseSweeper implements AutoCloseable {
 
     private final Registry registry;
     private final Leases leases;
-    private final Settings settings;
+    private final LeaseSettings settings;
     private final GatewayPauses pauses;
     private final LeaseRules rules;
     private final Clock clock;
@@ -52,12 +50,11 @@ public final class LeaseSweeper implements AutoCloseable {
     private volatile boolean isClosed;
     private final SharedTimer executor = new SharedTimer("lease-sweeper");
 
-    public LeaseSweeper(Registry registry, Leases leases, Settings settings, Ticker ticker, Clock clock) {
+    public LeaseSweeper(Registry registry, Leases leases, LeaseSettings settings, Ticker ticker, Clock clock) {
         this.registry = registry;
         this.leases = leases;
         this.settings = settings;
-        this.pauses = new GatewayPauses(
-                ticker, period(settings.get(Setting.NODE_TIMEOUT)), settings.get(Setting.NODE_TIMEOUT));
+        this.pauses = new GatewayPauses(ticker, period(settings.nodeTimeout()), settings.nodeTimeout());
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;
     }
@@ -82,7 +79,7 @@ public final class LeaseSweeper implements AutoCloseable {
      * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
      */
     public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp) {
-        long period = period(settings.get(Setting.NODE_TIMEOUT)).toNanos();
+        long period = period(settings.nodeTimeout()).toNanos();
         var unused = executor.scheduleWithFixedDelay(
                 () -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
     }
@@ -142,7 +139,7 @@ public final class LeaseSweeper implements AutoCloseable {
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);
         return promotedAt != null
-                && pauses.since(promotedAt) > settings.get(Setting.NODE_TIMEOUT).toNanos();
+                && pauses.since(promotedAt) > settings.nodeTimeout().toNanos();
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.Incarnation;
@@ -24,7 +22,7 @@ import java.util.Optional;
  * @param now the wall-clock time, for display
  */
 public record RegisterNode(
-        NodeId id, NodeDetails details, long incarnationNumber, long memberOfEpoch, Settings quotas, Instant now)
+        NodeId id, NodeDetails details, long incarnationNumber, long memberOfEpoch, NodeQuotas quotas, Instant now)
         implements Command<RegisterNode.Registration> {
 
     /**
@@ -147,16 +145,15 @@ public record RegisterNode(
         if (state.live(id).isPresent()) {
             return; // The node is already registered, so this registration does not count against the node quotas.
         }
-        if (state.liveCount() >= quotas.get(Setting.QUOTA_NODES)) {
+        if (state.liveCount() >= quotas.nodes()) {
             throw quotaExceeded(
                     Refusal.TOO_MANY_NODES,
                     "this namespace has reached its quota of live nodes (live: " + state.liveCount() + ", quota: "
-                            + quotas.get(Setting.QUOTA_NODES)
+                            + quotas.nodes()
                             + "); deregister unused nodes, or ask the administrator to raise quota-nodes");
         }
         int idsUsed = state.endedSessions().byNode().size();
-        if (idsUsed >= quotas.get(Setting.QUOTA_NODE_IDS)
-                && state.endedSessions().of(id).isEmpty()) {
+        if (idsUsed >= quotas.nodeIds() && state.endedSessions().of(id).isEmpty()) {
             throw quotaExceeded(
                     Refusal.TOO_MANY_NODE_IDS,
                     "node_id: this namespace has already used " + idsUsed
@@ -168,11 +165,11 @@ public record RegisterNode(
         int before = state.node(id).map(node -> node.details().bytes()).orElse(0);
         int after = details.bytes();
         long total = state.detailBytes() - before + after;
-        if (after > before && total > quotas.get(Setting.QUOTA_METADATA)) {
+        if (after > before && total > quotas.metadataBytes()) {
             throw quotaExceeded(
                     Refusal.TOO_MUCH_METADATA,
                     "metadata: the namespace's metadata, capabilities and addresses would total " + total
-                            + " bytes, which exceeds quota-metadata (" + quotas.get(Setting.QUOTA_METADATA)
+                            + " bytes, which exceeds quota-metadata (" + quotas.metadataBytes()
                             + " bytes)");
         }
     }

@@ -2,7 +2,6 @@ package io.rollcall.server.transport;
 
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.OwnerOnly;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.reload.FileWatch;
@@ -70,14 +69,16 @@ public final class CertificateReloader implements Reloadable {
 
     /** Returns the paths of the certificate and its private key. */
     public static List<Path> files(GatewayConfig config) {
-        return List.of(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+        TransportSettings settings = TransportSettings.from(config.settings());
+        return List.of(settings.tlsCertificate(), settings.tlsKey());
     }
 
     private WatchedFiles watchFiles(GatewayConfig config, FileWatch watch) {
+        TransportSettings settings = TransportSettings.from(config.settings());
         return new WatchedFiles(watch, reports, Subject.of(AlarmType.CERTIFICATE), () -> RELOAD_FAILED_ALARM, () -> {
-            OwnerOnly.permissionWarning(config.get(Setting.TLS_KEY)).ifPresent(log::warn);
-            installer.install(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
-            log.info("new connections now use the server certificate in {}", config.get(Setting.TLS_CERTIFICATE));
+            OwnerOnly.permissionWarning(settings.tlsKey()).ifPresent(log::warn);
+            installer.install(settings.tlsCertificate(), settings.tlsKey());
+            log.info("new connections now use the server certificate in {}", settings.tlsCertificate());
             return Outcome.APPLIED;
         });
     }

@@ -9,8 +9,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.trust.ClientTrustManager;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,7 +30,7 @@ public final class GrpcEndpoint implements AutoCloseable {
      */
     private static final int WINDOW_BYTES = 65_535;
 
-    private final Settings settings;
+    private final TransportSettings settings;
     private final Duration drainTimeout;
     private final ClientTrustManager trust;
     private final Clock clock;
@@ -55,7 +53,7 @@ public final class GrpcEndpoint implements AutoCloseable {
      * @throws IllegalStateException if the native TLS library is missing
      */
     public GrpcEndpoint(
-            Settings settings,
+            TransportSettings settings,
             Duration drainTimeout,
             ClientTrustManager trust,
             SocketTracker sockets,
@@ -66,33 +64,32 @@ public final class GrpcEndpoint implements AutoCloseable {
             Clock clock) {
         GrpcLogFilter.install();
         this.settings = settings;
-        this.port = settings.get(Setting.PORT);
+        this.port = settings.port();
         this.drainTimeout = drainTimeout;
         this.trust = trust;
         this.clock = clock;
         this.sockets = sockets;
-        ServerCertificate certificate = ServerCertificate.load(
-                settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY), clock.instant());
+        ServerCertificate certificate =
+                ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant());
         this.tls = new ReloadableSslContext(ServerTls.context(certificate, trust, settings), certificate.chainInfo());
-        NettyServerBuilder builder = sockets.serverBuilder(settings.get(Setting.HOST), settings.get(Setting.PORT))
+        NettyServerBuilder builder = sockets.serverBuilder(settings.host(), settings.port())
                 .sslContext(tls)
                 .directExecutor()
                 .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
-                .handshakeTimeout(settings.get(Setting.HANDSHAKE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
-                .maxInboundMetadataSize(settings.get(Setting.MAX_HEADER_SIZE))
-                .maxInboundMessageSize(settings.get(Setting.MAX_MESSAGE_SIZE))
+                .handshakeTimeout(settings.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .maxInboundMetadataSize(settings.maxHeaderSize())
+                .maxInboundMessageSize(settings.maxMessageSize())
                 .flowControlWindow(WINDOW_BYTES)
-                .maxConcurrentCallsPerConnection(settings.get(Setting.MAX_CALLS))
+                .maxConcurrentCallsPerConnection(settings.maxCalls())
                 .maxRstFramesPerWindow(
-                        settings.get(Setting.MAX_RESETS),
-                        Math.toIntExact(settings.get(Setting.RESET_WINDOW).toSeconds()))
-                .permitKeepAliveTime(settings.get(Setting.KEEPALIVE_MIN_TIME).toMillis(), TimeUnit.MILLISECONDS)
+                        settings.maxResets(),
+                        Math.toIntExact(settings.resetWindow().toSeconds()))
+                .permitKeepAliveTime(settings.keepaliveMinTime().toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(settings.get(Setting.KEEPALIVE_INTERVAL).toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(settings.get(Setting.KEEPALIVE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
-                .maxConnectionAge(settings.get(Setting.MAX_CONNECTION_AGE).toMillis(), TimeUnit.MILLISECONDS)
-                .maxConnectionAgeGrace(
-                        settings.get(Setting.MAX_CONNECTION_AGE_GRACE).toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTime(settings.keepaliveInterval().toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(settings.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .maxConnectionAge(settings.maxConnectionAge().toMillis(), TimeUnit.MILLISECONDS)
+                .maxConnectionAgeGrace(settings.maxConnectionAgeGrace().toMillis(), TimeUnit.MILLISECONDS)
                 .addServices(services.stream().map(DeferredParsing::of).toList())
                 .fallbackHandlerRegistry(new UnknownMethodRegistry())
                 .decompressorRegistry(LazyGzipDecompressor.REGISTRY);
@@ -107,7 +104,7 @@ public final class GrpcEndpoint implements AutoCloseable {
      * @throws IllegalArgumentException if the address cannot be bound
      */
     public GrpcEndpoint start() {
-        GrpcServers.start(server, settings.get(Setting.HOST), settings.get(Setting.PORT), "--host and --port");
+        GrpcServers.start(server, settings.host(), settings.port(), "--host and --port");
         port = server.getPort();
         return this;
     }

@@ -8,8 +8,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -50,7 +48,8 @@ public final class ServerTls {
      * @throws IllegalStateException if the native TLS library is unavailable. The gateway deliberately does not fall
      *     back to the JDK's TLS implementation.
      */
-    public static SslContext context(ServerCertificate certificate, X509ExtendedTrustManager trust, Settings settings) {
+    public static SslContext context(
+            ServerCertificate certificate, X509ExtendedTrustManager trust, TransportSettings settings) {
         if (!OpenSsl.isAvailable()) {
             throw new IllegalStateException(
                     "the native TLS library (netty-tcnative) is not available on this system",
@@ -60,13 +59,11 @@ public final class ServerTls {
             return GrpcSslContexts.configure(
                             SslContextBuilder.forServer(certificate.key(), certificate.chain()), SslProvider.OPENSSL)
                     .keyStoreType(KEY_STORE_TYPE)
-                    .protocols(versions(settings.get(Setting.TLS_MIN_VERSION)))
+                    .protocols(versions(settings.tlsMinVersion()))
                     .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .clientAuth(ClientAuth.REQUIRE)
                     .trustManager(new AlertingTrustManager(trust))
-                    .option(
-                            OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
-                            settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE))
+                    .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, settings.maxCertificateChainSize())
                     .build();
         } catch (SSLException e) {
             throw new IllegalArgumentException("the TLS library rejected the server certificate: " + e.getMessage(), e);

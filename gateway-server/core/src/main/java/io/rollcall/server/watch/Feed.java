@@ -1,7 +1,6 @@
 package io.rollcall.server.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
@@ -88,9 +87,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     public void end(NamespaceName namespace) {
         History history = histories.remove(namespace);
         if (history != null) {
-            history.close(Refusal.CREDENTIAL_REVOKED
-                    .because("this namespace is no longer served")
-                    .diagnosedAs(Reason.NAMESPACE_UNKNOWN, ""));
+            history.close(RefusedException.namespaceNotServed());
         }
     }
 

@@ -57,7 +57,7 @@ class AuthenticatorTest {
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
         NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
-        connections = new Connections(policies, quotas, trust, tokens, listener, Clock.systemUTC());
+        connections = new Connections(policies, quotas::maxConnections, trust, tokens, listener, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, listener);
     }
 

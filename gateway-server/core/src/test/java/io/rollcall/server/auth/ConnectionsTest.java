@@ -14,11 +14,8 @@ import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.testing.RecordingIdentityListener;
 import java.nio.file.Path;
@@ -73,10 +70,7 @@ class ConnectionsTest {
     void setUp() {
         policies = TestTrustPolicies.of(config.identity(), clock);
         trust = new ClientTrustManager(policies, clock);
-        Settings settings =
-                new NamespaceQuotas(config.quotas()).of(ALPHA).with(Setting.QUOTA_CONNECTIONS, MAX_CONNECTIONS);
-        NamespaceQuotas quotas = new NamespaceQuotas(Map.of(ALPHA, settings, BETA, settings));
-        connections = new Connections(policies, quotas, trust, tokens, listener, clock);
+        connections = new Connections(policies, namespace -> MAX_CONNECTIONS, trust, tokens, listener, clock);
     }
 
     private Connection open(X509Certificate certificate) throws Exception {

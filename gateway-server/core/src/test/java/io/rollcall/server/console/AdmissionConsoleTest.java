@@ -82,7 +82,7 @@ class AdmissionConsoleTest {
     }
 
     private int maxNodes() {
-        return quotas.of(ALPHA).get(Setting.QUOTA_NODES);
+        return quotas.of(ALPHA).registry().nodes();
     }
 
     @Test
@@ -146,7 +146,7 @@ class AdmissionConsoleTest {
     void aQuotaOverride_survivesRestartsAndReloads_untilItIsRemoved() throws Exception {
         admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
         assertThat(maxNodes()).isEqualTo(5);
-        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
+        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(500);
         quotas.replace(Map.of(ALPHA, nodes(30)));
         assertThat(maxNodes()).isEqualTo(5);
         assertThat(quotas.configured(ALPHA).get(Setting.QUOTA_NODES)).isEqualTo(30);
@@ -186,7 +186,7 @@ class AdmissionConsoleTest {
                 new QuotaChange("alpha", "quota-read-rate", "7", "ana", Instant.EPOCH, ""),
                 List.of());
         assertThat(maxNodes()).isEqualTo(20);
-        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(7);
+        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(7);
     }
 
     @Test
@@ -194,14 +194,14 @@ class AdmissionConsoleTest {
         store.commit(List.of(new Change(Kind.QUOTA_CHANGE, "alpha/quota-reads", null, """
                 {"namespace":"alpha","quota":"quota-reads","value":"7","by":"ana","at":"2026-12-01T00:00:00Z","because":"test"}""")));
         restart();
-        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(7);
+        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(7);
         assertThat(overrides.find("alpha", "quota-read-rate"))
                 .contains(new QuotaChange(
                         "alpha", "quota-read-rate", "7", "ana", Instant.parse("2026-12-01T00:00:00Z"), "test"));
 
         overrides.remove(overrides.find("alpha", "quota-read-rate").orElseThrow(), List.of());
         restart();
-        assertThat(quotas.of(ALPHA).get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
+        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(500);
     }
 
     @Test

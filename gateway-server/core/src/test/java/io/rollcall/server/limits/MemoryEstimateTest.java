@@ -57,7 +57,7 @@ class MemoryEstimateTest {
 
     @Test
     void eachQuotaThatHoldsMemory_counts() {
-        long heap = MemoryEstimate.of(SMALL).heapBytes();
+        long heap = MemoryEstimate.of(Quotas.from(SMALL)).heapBytes();
         assertThat(List.of(
                         SMALL.with(Setting.QUOTA_NODES, 101),
                         SMALL.with(Setting.QUOTA_NODE_IDS, 1_001),
@@ -65,7 +65,8 @@ class MemoryEstimateTest {
                         SMALL.with(Setting.QUOTA_CALL_MEMORY, 9 * MIB),
                         SMALL.with(Setting.QUOTA_BUFFERED_BYTES, 9 * MIB),
                         SMALL.with(Setting.QUOTA_METADATA, 2 * MIB)))
-                .allSatisfy(increased ->
-                        assertThat(MemoryEstimate.of(increased).heapBytes()).isGreaterThan(heap));
+                .allSatisfy(increased -> assertThat(
+                                MemoryEstimate.of(Quotas.from(increased)).heapBytes())
+                        .isGreaterThan(heap));
     }
 }

@@ -42,7 +42,7 @@ class LeaseRulesTest {
     // GatewayPauses treats a late call to tick() as a gateway pause, and these tests never call tick(). A tick period
     // of one hour ensures that no pause is detected.
     private final GatewayPauses pauses = new GatewayPauses(this::nanos, Duration.ofHours(1), Duration.ofHours(1));
-    private final LeaseRules rules = new LeaseRules(SETTINGS, pauses);
+    private final LeaseRules rules = new LeaseRules(SETTINGS.leases(), pauses);
 
     @Test
     void aLease_isNearlyOverdue_oneHeartbeatIntervalBeforeItsTimeout() {

@@ -49,7 +49,7 @@ class LeaseSweeperTest {
         // Freeze the registry's clock, so that the registry does not report a stuck commit when a test blocks the
         // store.
         registry = Registry.open(store, List.of(ALPHA, BETA), List.of(leases), Clock.systemUTC(), () -> 0);
-        sweeper = new LeaseSweeper(registry, leases, SETTINGS, ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(), ticker, Clock.systemUTC());
         Registrations.register(registry.of(ALPHA), 1, 11);
     }
 

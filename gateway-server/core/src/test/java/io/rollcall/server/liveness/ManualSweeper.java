@@ -10,7 +10,7 @@ public final class ManualSweeper {
     private final LeaseSweeper sweeper;
 
     public ManualSweeper(Registry registry, Leases leases, Settings settings, Ticker ticker) {
-        sweeper = new LeaseSweeper(registry, leases, settings, ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(registry, leases, settings.leases(), ticker, Clock.systemUTC());
     }
 
     public void sweep() {

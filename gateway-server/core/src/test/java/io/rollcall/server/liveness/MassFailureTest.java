@@ -49,7 +49,7 @@ class MassFailureTest {
                 List.of(leases),
                 Clock.systemUTC(),
                 System::nanoTime);
-        sweeper = new LeaseSweeper(registry, leases, SETTINGS, ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(), ticker, Clock.systemUTC());
         for (int node = 1; node <= 40; node++) {
             Registrations.register(registry.of(ALPHA), node, node);
         }
@@ -159,7 +159,8 @@ class MassFailureTest {
         sweeper = new LeaseSweeper(
                 registry,
                 leases,
-                SETTINGS.with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(30)),
+                SETTINGS.with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(30))
+                        .leases(),
                 ticker,
                 Clock.systemUTC());
         runSeconds(60, 13);

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
@@ -105,14 +103,14 @@ class NamespaceRegistryTest {
         assertThat(alpha.submit(CALLER, registration(5000, 12, Registrations.UNBOUNDED)))
                 .as("a registration with a different incarnation is queued")
                 .isNotDone();
-        Settings noMetadata = Registrations.UNBOUNDED.with(Setting.QUOTA_METADATA, 0L);
+        NodeQuotas noMetadata = new NodeQuotas(Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
         assertThat(alpha.submit(CALLER, registration(50000, 11, noMetadata)))
                 .as("a registration that exceeds the metadata quota is queued")
                 .isNotDone();
         assertThat(woken).containsExactly(alpha);
     }
 
-    private static RegisterNode registration(int port, long incarnation, Settings quotas) {
+    private static RegisterNode registration(int port, long incarnation, NodeQuotas quotas) {
         NodeDetails details = new NodeDetails("10.0.0.1", port, List.of(), Map.of("port", "" + port));
         return new RegisterNode(NodeId.of(1), details, incarnation, 0, quotas, Instant.EPOCH);
     }

@@ -3,9 +3,6 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
-import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.error.RefusedException;
@@ -20,10 +17,7 @@ import org.junit.jupiter.api.Test;
  * these quotas, so concurrent registrations cannot exceed them.
  */
 class NodeQuotaTest {
-    private static final Settings TWO_NODES = TestSettings.DEFAULTS
-            .with(Setting.QUOTA_NODES, 2)
-            .with(Setting.QUOTA_NODE_IDS, 3)
-            .with(Setting.QUOTA_METADATA, 100L);
+    private static final NodeQuotas TWO_NODES = new NodeQuotas(2, 3, 100);
     // This value is 40 bytes in UTF-8. Together with its metadata key and the node's host, it uses 50 bytes of the
     // metadata quota.
     private static final String VALUE = "€".repeat(13) + "!";
@@ -39,7 +33,7 @@ class NodeQuotaTest {
     }
 
     private RegisterNode.Registration register(
-            int node, long incarnation, Map<String, String> metadata, Settings quotas) {
+            int node, long incarnation, Map<String, String> metadata, NodeQuotas quotas) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), metadata);
         return alpha.decide(
                 new RegisterNode(NodeId.of(node), details, incarnation, 0, quotas, SynchronousNamespace.NOW));

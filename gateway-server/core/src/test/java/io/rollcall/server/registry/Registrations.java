@@ -1,9 +1,6 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
-import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NodeId;
 import java.time.Instant;
@@ -13,10 +10,7 @@ import java.util.Map;
 /** Test helpers that create registry commands and submit them to a running registry. */
 public final class Registrations {
     /** Settings in which the quotas on nodes, node ids and metadata are effectively unlimited. */
-    public static final Settings UNBOUNDED = TestSettings.DEFAULTS
-            .with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
-            .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)
-            .with(Setting.QUOTA_METADATA, Long.MAX_VALUE);
+    public static final NodeQuotas UNBOUNDED = new NodeQuotas(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
 
     private Registrations() {}
 

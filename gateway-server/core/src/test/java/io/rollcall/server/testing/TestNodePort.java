@@ -39,6 +39,7 @@ import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.transport.GrpcEndpoint;
 import io.rollcall.server.transport.SocketTracker;
+import io.rollcall.server.transport.TransportSettings;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Clock;
 import java.time.Duration;
@@ -95,8 +96,8 @@ public final class TestNodePort implements AutoCloseable {
                 policies, clock, new Alarms(clock, subject -> {}), listener, background, background);
         config.identity().namespaces().forEach(namespace -> loader.apply(config.identity(), namespace));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
-        Connections identified =
-                new Connections(policies, new NamespaceQuotas(config.quotas()), trust, tokens, listener, clock);
+        Connections identified = new Connections(
+                policies, new NamespaceQuotas(config.quotas())::maxConnections, trust, tokens, listener, clock);
         Authenticator authenticator = new Authenticator(trust, identified, tokens, listener);
         sweep = new ConnectionSweeper(identified, Runnable::run, () -> 0)::sweep;
         trackedConnections = identified::size;
@@ -112,7 +113,7 @@ public final class TestNodePort implements AutoCloseable {
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), listener, System::nanoTime);
         ConnectionIdentifier identifier = new ConnectionIdentifier(authenticator, sockets::gracefulClose);
         endpoint = new GrpcEndpoint(
-                        config.settings().with(Setting.PORT, 0),
+                        TransportSettings.from(config.settings().with(Setting.PORT, 0)),
                         Duration.ofSeconds(5),
                         trust,
                         sockets,

@@ -49,10 +49,10 @@ class GrpcEndpointTest {
 
     private GrpcEndpoint endpoint(int port, Path certificate, Path key) {
         return new GrpcEndpoint(
-                config.settings()
+                TransportSettings.from(config.settings()
                         .with(Setting.PORT, port)
                         .with(Setting.TLS_CERTIFICATE, certificate)
-                        .with(Setting.TLS_KEY, key),
+                        .with(Setting.TLS_KEY, key)),
                 Duration.ZERO,
                 new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
                 SocketTracker.forNodes(100, List.of(), IdentityListener.NOOP, System::nanoTime),

@@ -4,14 +4,13 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.DeferredRefusal;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.Replies;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.admission.ReadCost;
 import io.rollcall.server.liveness.LeaseRenewer;
+import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -60,7 +59,7 @@ public final class RegistryService {
 
     private final Registry registry;
     private final LeaseRenewer renewer;
-    private final Settings settings;
+    private final LeaseSettings settings;
     private final NamespaceQuotas quotas;
     private final LostBranchDetector lostBranches;
     private final Executor listExecutor;
@@ -78,7 +77,7 @@ public final class RegistryService {
             Registry registry,
             Leases leases,
             LeaseRenewer renewer,
-            Settings settings,
+            LeaseSettings settings,
             NamespaceQuotas quotas,
             LostBranchDetector lostBranches,
             Executor listExecutor,
@@ -110,7 +109,12 @@ public final class RegistryService {
         Command<RegisterNode.Registration> command = RateLimitedCommand.wrapIfLimited(
                 DeferredRefusal.current(),
                 new RegisterNode(
-                        id, details, request.getIncarnation(), memberOfEpoch, quotas.of(namespace), clock.instant()),
+                        id,
+                        details,
+                        request.getIncarnation(),
+                        memberOfEpoch,
+                        quotas.of(namespace).registry(),
+                        clock.instant()),
                 RegisterNode.Registration::isIncarnationOnly);
         CompletableFuture<RegisterNode.Registration> registered = registry.of(namespace)
                 .submit(CurrentCall.identity(), command)
@@ -152,8 +156,8 @@ public final class RegistryService {
                 .setNodeId(id)
                 .setIsBootstrap(registration.isBootstrapNode())
                 .setMessage(registration.isBootstrapNode() ? "bootstrap the cluster" : "join the cluster")
-                .setHeartbeatIntervalMs(settings.get(Setting.HEARTBEAT_INTERVAL).toMillis())
-                .setNodeTimeoutMs(settings.get(Setting.NODE_TIMEOUT).toMillis());
+                .setHeartbeatIntervalMs(settings.heartbeatInterval().toMillis())
+                .setNodeTimeoutMs(settings.nodeTimeout().toMillis());
         messages.leader(namespace, state).ifPresent(response::setLeader);
         return EncodedReply.of(
                 response.build(), lists.entries(RegisterNodeResponse.NODES_FIELD_NUMBER, namespace, others));

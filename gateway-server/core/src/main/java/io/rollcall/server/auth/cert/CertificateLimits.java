@@ -5,6 +5,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.DSAKey;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,9 @@ import java.util.Optional;
  * tenants share, so these limits are checked before any signature is verified.
  */
 public final class CertificateLimits {
+    /** How far the clock of a CRL's or token's issuer may differ from the gateway's clock. */
+    public static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
+
     /** The maximum length of an RSA public exponent. The usual exponent, 65537, has 17 bits. */
     public static final int MAX_RSA_EXPONENT_BITS = 32;
 

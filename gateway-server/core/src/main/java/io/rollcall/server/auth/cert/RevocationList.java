@@ -1,6 +1,5 @@
 package io.rollcall.server.auth.cert;
 
-import io.rollcall.server.auth.token.TokenVerifier;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -132,7 +131,7 @@ public record RevocationList(
     }
 
     private static void check(X509CRL crl, String name, Instant now) {
-        if (crl.getThisUpdate().toInstant().isAfter(now.plus(TokenVerifier.MAX_SKEW))) {
+        if (crl.getThisUpdate().toInstant().isAfter(now.plus(CertificateLimits.MAX_CLOCK_SKEW))) {
             throw new IllegalArgumentException(name + "is dated in the future ("
                     + crl.getThisUpdate().toInstant() + "); check the clocks of the CA and the gateway");
         }

@@ -20,8 +20,8 @@ import java.util.Optional;
  */
 public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
     public static TrustMaterial ofNamespace(IdentityConfig config, NamespaceConfig namespace, Instant now) {
-        TrustBundle bundle = TrustBundle.load(
-                "trust bundle of " + namespace.name(), namespace.trustBundle(), config.get(Setting.DEV));
+        TrustBundle bundle =
+                TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), config.dev());
         return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.server.auth.token;
 
-import io.rollcall.server.auth.Connection;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import java.time.Duration;
@@ -23,10 +22,10 @@ final class SignatureBudget {
     private long updatedAtMillis;
 
     /** @throws RefusedException RATE_EXCEEDED if the token must not be verified now */
-    synchronized void charge(Connection connection, long nowMillis) {
+    synchronized void charge(TokenPresenter presenter, long nowMillis) {
         // The absolute value prevents a backward step of the wall clock from suspending the allowance.
-        if (Math.abs(nowMillis - connection.lastFreeVerificationMillis()) >= FREE_INTERVAL_MILLIS) {
-            connection.setLastFreeVerificationMillis(nowMillis);
+        if (Math.abs(nowMillis - presenter.lastFreeVerificationMillis) >= FREE_INTERVAL_MILLIS) {
+            presenter.lastFreeVerificationMillis = nowMillis;
             return;
         }
         creditMillis = Math.min(BURST * MILLIS_PER_TOKEN, creditMillis + Math.max(0, nowMillis - updatedAtMillis));

@@ -2,7 +2,7 @@ package io.rollcall.server.auth.token;
 
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.SignedJWT;
-import io.rollcall.server.auth.Connection;
+import io.rollcall.server.auth.cert.CertificateLimits;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * never contains the whole token. Values that are quoted from the token are truncated and sanitized.
  */
 public final class TokenVerifier {
-    public static final Duration MAX_SKEW = Duration.ofSeconds(30);
+    static final Duration MAX_SKEW = CertificateLimits.MAX_CLOCK_SKEW;
     private static final int DIGEST_BYTES = 16;
 
     private final Optional<String> issuer;
@@ -78,17 +78,17 @@ public final class TokenVerifier {
      * @throws RefusedException if the token is invalid, the signing keys are unavailable, or the {@link
      *     SignatureBudget} is exhausted
      */
-    public Result verify(String jwt, Connection connection, @Nullable TokenKey knownSigner, Instant now) {
+    public Result verify(String jwt, TokenPresenter presenter, @Nullable TokenKey knownSigner, Instant now) {
         SignedJWT token = parse(jwt);
         signatures.checkHeader(token.getHeader());
         KeySource.Keys current = keys.keys();
         TokenKey signer = knownSigner;
         if (signer == null || !current.keys().withKid(signer.kid()).contains(signer)) {
-            signer = signatures.check(token, current.keys(), () -> budget.charge(connection, now.toEpochMilli()));
+            signer = signatures.check(token, current.keys(), () -> budget.charge(presenter, now.toEpochMilli()));
         }
         TokenClaims claims = TokenClaims.of(token.getPayload());
-        checkIssuerSubjectAndAudience(claims, connection);
-        checkBinding(claims.object("cnf"), connection);
+        checkIssuerSubjectAndAudience(claims, presenter);
+        checkBinding(claims.object("cnf"), presenter);
         String id = id(claims, jwt);
         long validForMillis = Math.min(
                 current.validForMillis(),
@@ -104,7 +104,7 @@ public final class TokenVerifier {
         }
     }
 
-    private void checkBinding(@Nullable Map<?, ?> confirmation, Connection connection) {
+    private void checkBinding(@Nullable Map<?, ?> confirmation, TokenPresenter presenter) {
         if (confirmation == null) {
             if (requireBinding) {
                 throw Refusal.TOKEN_UNBOUND.because(
@@ -112,21 +112,21 @@ public final class TokenVerifier {
             }
             return;
         }
-        byte[] expected = connection.thumbprint().getBytes(StandardCharsets.US_ASCII);
+        byte[] expected = presenter.thumbprint().getBytes(StandardCharsets.US_ASCII);
         Object actual = confirmation.get("x5t#S256");
         if (!(actual instanceof String thumbprint)
                 || !MessageDigest.isEqual(expected, thumbprint.getBytes(StandardCharsets.UTF_8))) {
             throw Refusal.TOKEN_UNBOUND.because("token: cnf.x5t#S256 "
                     + (actual instanceof String text ? Quoted.of(text) : "(missing or not a string)")
-                    + " does not match this connection's certificate (expected: " + connection.thumbprint() + ")");
+                    + " does not match this connection's certificate (expected: " + presenter.thumbprint() + ")");
         }
     }
 
-    private void checkIssuerSubjectAndAudience(TokenClaims claims, Connection connection) {
+    private void checkIssuerSubjectAndAudience(TokenClaims claims, TokenPresenter presenter) {
         if (issuer.isPresent()) {
             requireEqual("iss", claims.requiredString("iss"), issuer.get());
         }
-        requireEqual("sub", claims.requiredString("sub"), connection.spiffeId());
+        requireEqual("sub", claims.requiredString("sub"), presenter.spiffeId());
         List<String> audiences = claims.requiredStrings("aud");
         if (!audiences.contains(audience)) {
             String first = Quoted.of(audiences.get(0));

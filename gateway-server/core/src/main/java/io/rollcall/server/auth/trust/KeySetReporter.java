@@ -1,6 +1,5 @@
 package io.rollcall.server.auth.trust;
 
-import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.token.IgnoredKeys;
 import io.rollcall.server.auth.token.IgnoredKeys.Cause;
 import io.rollcall.server.auth.token.TokenKeys;
@@ -22,10 +21,10 @@ final class KeySetReporter {
     private static final Logger log = LoggerFactory.getLogger(KeySetReporter.class);
 
     private final Alarms alarms;
-    private final IdentityListener listener;
+    private final KeySetListener listener;
     private final Map<NamespaceName, IgnoredKeys> lastReported = new ConcurrentHashMap<>();
 
-    KeySetReporter(Alarms alarms, IdentityListener listener) {
+    KeySetReporter(Alarms alarms, KeySetListener listener) {
         this.alarms = alarms;
         this.listener = listener;
     }

@@ -6,7 +6,6 @@ import io.rollcall.server.auth.token.KeySource;
 import io.rollcall.server.auth.token.TokenVerifier;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.namespace.NamespaceName;
 
 /**
@@ -27,11 +26,10 @@ public record TrustPolicy(
 
     /** Builds a policy without activating it. */
     static TrustPolicy of(IdentityConfig config, NamespaceConfig namespace, TrustMaterial material, KeySource keys) {
-        TokenVerifier tokens = new TokenVerifier(
-                namespace, config.get(Setting.AUDIENCE), config.get(Setting.MAX_TOKEN_LIFETIME), keys);
+        TokenVerifier tokens = new TokenVerifier(namespace, config.audience(), config.maxTokenLifetime(), keys);
         return new TrustPolicy(
                 namespace.name(),
-                config.get(Setting.TRUST_DOMAIN),
+                config.trustDomain(),
                 material,
                 tokens,
                 namespace.allowsCertificateOnlyDiscovery(),

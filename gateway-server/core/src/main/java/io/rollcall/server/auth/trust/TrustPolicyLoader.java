@@ -1,7 +1,6 @@
 package io.rollcall.server.auth.trust;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.auth.token.JwksDownloader;
@@ -11,7 +10,6 @@ import io.rollcall.server.auth.token.RemoteJwks;
 import io.rollcall.server.auth.token.TokenKeys;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
@@ -36,7 +34,7 @@ public final class TrustPolicyLoader {
     private final TrustPolicies policies;
     private final Clock clock;
     private final Alarms alarms;
-    private final IdentityListener listener;
+    private final KeySetListener listener;
     private final ScheduledExecutorService scheduler;
     private final Executor fetchers;
     private final KeySetReporter reporter;
@@ -57,7 +55,7 @@ public final class TrustPolicyLoader {
             TrustPolicies policies,
             Clock clock,
             Alarms alarms,
-            IdentityListener listener,
+            KeySetListener listener,
             ScheduledExecutorService scheduler,
             Executor fetchers) {
         this.policies = policies;
@@ -122,7 +120,7 @@ public final class TrustPolicyLoader {
     }
 
     private @Nullable KeySource keys(IdentityConfig config, NamespaceConfig namespace) {
-        if (!hasRemoteJwks(namespace)) {
+        if (!namespace.jwks().isFetched()) {
             KeySetReader reader = new KeySetReader(namespace.jwks().rsaAlgorithm());
             KeySource.Keys keys =
                     KeySource.Keys.ofFile(reader.load(namespace.jwks().address()));
@@ -203,12 +201,7 @@ public final class TrustPolicyLoader {
     }
 
     private static RemoteJwks.RefreshPolicy refreshPolicy(IdentityConfig config) {
-        return new RemoteJwks.RefreshPolicy(
-                config.get(Setting.JWKS_REFRESH), config.get(Setting.JWKS_OUTAGE_TOLERANCE));
-    }
-
-    private static boolean hasRemoteJwks(NamespaceConfig namespace) {
-        return namespace.jwks().isFetched();
+        return new RemoteJwks.RefreshPolicy(config.jwksRefresh(), config.jwksOutageTolerance());
     }
 
     private static void stop(@Nullable RemoteJwks source) {
@@ -245,7 +238,7 @@ public final class TrustPolicyLoader {
                     Subject.of(AlarmType.TOKEN_KEYS, namespace),
                     "the signing keys cannot be fetched",
                     "the last valid keys stay active for "
-                            + config.get(Setting.JWKS_OUTAGE_TOLERANCE).toSeconds()
+                            + config.jwksOutageTolerance().toSeconds()
                             + " s after the last successful fetch; if no keys are active, all tokens are refused",
                     message + "; check the URL and the server's certificate");
         }

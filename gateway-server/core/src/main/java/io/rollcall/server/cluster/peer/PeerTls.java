@@ -15,6 +15,7 @@ import io.rollcall.server.transport.HostChannels;
 import io.rollcall.server.transport.ReloadableSslContext;
 import io.rollcall.server.transport.ServerCertificate;
 import io.rollcall.server.transport.ServerTls;
+import io.rollcall.server.transport.TransportSettings;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +65,8 @@ public final class PeerTls {
         this.clock = clock;
         this.certificate = load();
         this.serverContext = new ReloadableSslContext(
-                ServerTls.context(certificate, trust.trustManagerForAnyPeer(), config.settings()),
+                ServerTls.context(
+                        certificate, trust.trustManagerForAnyPeer(), TransportSettings.from(config.settings())),
                 certificate.chainInfo());
     }
 
@@ -95,7 +97,8 @@ public final class PeerTls {
                     + ", but the other gateways know this gateway as " + id()
                     + "; changing the ID requires a restart");
         }
-        SslContext context = ServerTls.context(renewed, trust.trustManagerForAnyPeer(), config.settings());
+        SslContext context =
+                ServerTls.context(renewed, trust.trustManagerForAnyPeer(), TransportSettings.from(config.settings()));
         trust.reload(config); // No later step can fail, so the reload is all or nothing.
         serverContext.replace(context, renewed.chainInfo());
         certificate = renewed;

@@ -12,9 +12,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.DeferredRefusal;
 import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.Quotas;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.v1.Traffic;
 import java.util.Map;
@@ -67,7 +67,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
-        Settings limits = quotas.of(namespace);
+        Quotas limits = quotas.of(namespace);
         Traffic kind = traffic.of(call.getMethodDescriptor());
         NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : rateLimiterOf(namespace, limits);
         Context context = Context.current();
@@ -113,7 +113,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
      * @throws io.rollcall.server.error.RefusedException if the namespace has reached one of its limits
      */
     public CountedRead admitRead(NamespaceName namespace) {
-        Settings limits = quotas.of(namespace);
+        Quotas limits = quotas.of(namespace);
         NamespaceRateLimiter limiter = rateLimiterOf(namespace, limits);
         limiter.admitRead();
         return new CountedRead(openCallsOf(namespace), limits, maxHeaderBytes, new ReadCost(limiter));
@@ -124,7 +124,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
      * have the maximum allowed size, because measuring them would slow the call down by about 10%.
      */
     private <Q, R> CountedCall<Q, R> countHeartbeat(
-            ServerCall<Q, R> call, Metadata headers, OpenCalls calls, Settings limits) {
+            ServerCall<Q, R> call, Metadata headers, OpenCalls calls, Quotas limits) {
         return isUnary(call)
                 ? new CountedUnary<>(call, maxHeaderBytes, calls, limits, null)
                 : CountedStream.ofHeartbeats(call, headerSize(call, headers), calls, limits);
@@ -159,7 +159,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     }
 
     /** Returns the namespace's rate limiters. Creates new limiters if the namespace's quotas have changed. */
-    private NamespaceRateLimiter rateLimiterOf(NamespaceName namespace, Settings limits) {
+    private NamespaceRateLimiter rateLimiterOf(NamespaceName namespace, Quotas limits) {
         NamespaceRateLimiter existing = rateLimiters.get(namespace);
         return existing != null && existing.quotas().equals(limits)
                 ? existing

@@ -6,9 +6,9 @@ import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     final OpenCalls calls;
-    final Settings quotas;
+    final Quotas quotas;
     private final ServerCall<Q, R> call;
     private final int headerBytes;
     private final InboundBuffering.@Nullable RequestTracer request;
@@ -30,7 +30,7 @@ abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
      *
      * @throws RefusedException if the namespace has reached its limit of open calls or of call memory
      */
-    CountedCall(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings quotas) {
+    CountedCall(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Quotas quotas) {
         super(call);
         this.call = call;
         this.calls = calls;

@@ -1,6 +1,6 @@
 package io.rollcall.server.limits.admission;
 
-import io.rollcall.server.config.Settings;
+import io.rollcall.server.limits.Quotas;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class CountedRead implements AutoCloseable {
     private final OpenCalls calls;
-    private final Settings quotas;
+    private final Quotas quotas;
     private final int headerBytes;
     private final ReadCost cost;
     private final AtomicBoolean isOpen = new AtomicBoolean(true);
@@ -20,7 +20,7 @@ public final class CountedRead implements AutoCloseable {
      * @throws io.rollcall.server.error.RefusedException if the namespace has reached its limit of open calls or of call
      *     memory
      */
-    CountedRead(OpenCalls calls, Settings quotas, int headerBytes, ReadCost cost) {
+    CountedRead(OpenCalls calls, Quotas quotas, int headerBytes, ReadCost cost) {
         this.calls = calls;
         this.quotas = quotas;
         this.headerBytes = headerBytes;

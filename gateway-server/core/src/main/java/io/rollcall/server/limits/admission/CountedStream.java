@@ -1,8 +1,8 @@
 package io.rollcall.server.limits.admission;
 
 import io.grpc.ServerCall;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 
 /**
  * A streaming call that counts against its namespace's quotas. The stream reports that it is ready only while no
@@ -34,14 +34,13 @@ final class CountedStream<Q, R> extends CountedCall<Q, R> {
     private long retainedBytes;
     private boolean isClosed;
 
-    private CountedStream(
-            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits, int readyBelowBytes) {
+    private CountedStream(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Quotas limits, int readyBelowBytes) {
         super(call, headerBytes, calls, limits);
         call.setOnReadyThreshold(readyBelowBytes); // by default, gRPC would let each stream queue 32 KiB
     }
 
     /** Wraps a streaming call so that {@code isReady()} is true only while no outgoing message is queued. */
-    static <Q, R> CountedStream<Q, R> of(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits) {
+    static <Q, R> CountedStream<Q, R> of(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Quotas limits) {
         return new CountedStream<>(call, headerBytes, calls, limits, 1);
     }
 
@@ -50,7 +49,7 @@ final class CountedStream<Q, R> extends CountedCall<Q, R> {
      * replies are queued.
      */
     static <Q, R> CountedStream<Q, R> ofHeartbeats(
-            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits) {
+            ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Quotas limits) {
         return new CountedStream<>(call, headerBytes, calls, limits, SMALL_BYTES);
     }
 

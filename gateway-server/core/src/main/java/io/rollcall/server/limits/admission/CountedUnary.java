@@ -1,8 +1,8 @@
 package io.rollcall.server.limits.admission;
 
 import io.grpc.ServerCall;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ final class CountedUnary<Q, R> extends CountedCall<Q, R> {
      * @param cost used to count the reply's size against the read rate limit; null for heartbeats, which are not rate
      *     limited
      */
-    CountedUnary(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Settings limits, @Nullable ReadCost cost) {
+    CountedUnary(ServerCall<Q, R> call, int headerBytes, OpenCalls calls, Quotas limits, @Nullable ReadCost cost) {
         super(call, headerBytes, calls, limits);
         this.cost = cost;
     }

@@ -4,8 +4,8 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
         private long receivedBytes;
         private long reservedBytes;
         private @Nullable OpenCalls calls;
-        private @Nullable Settings limits;
+        private @Nullable Quotas limits;
         private @Nullable Consumer<RefusedException> refuse;
         private boolean isSingleRequest;
         private boolean isDelivered;
@@ -73,7 +73,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
          * @param singleRequest whether the call has a single request, which gRPC holds until the client half-closes
          */
         void startCounting(
-                OpenCalls openCalls, Settings quotas, boolean singleRequest, Consumer<RefusedException> onRefusal) {
+                OpenCalls openCalls, Quotas quotas, boolean singleRequest, Consumer<RefusedException> onRefusal) {
             calls = openCalls;
             limits = quotas;
             isSingleRequest = singleRequest;

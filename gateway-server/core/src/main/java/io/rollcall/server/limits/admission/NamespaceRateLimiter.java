@@ -3,9 +3,8 @@ package io.rollcall.server.limits.admission;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
 import io.github.bucket4j.TimeMeter;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.limits.Quotas;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -16,17 +15,17 @@ import java.util.random.RandomGenerator;
 final class NamespaceRateLimiter {
     static final int BURST_SECONDS = 5;
 
-    private final Settings quotas;
+    private final Quotas quotas;
     private final Bucket writes;
     private final Bucket reads;
     private final NodeRateLimiter nodeLimiter;
     private final RandomGenerator random;
 
-    NamespaceRateLimiter(Settings quotas, TimeMeter time, RandomGenerator random) {
+    NamespaceRateLimiter(Quotas quotas, TimeMeter time, RandomGenerator random) {
         this.quotas = quotas;
-        this.writes = bucket(quotas.get(Setting.QUOTA_WRITE_RATE), time);
-        this.reads = bucket(quotas.get(Setting.QUOTA_READ_RATE), time);
-        this.nodeLimiter = new NodeRateLimiter(quotas.get(Setting.QUOTA_NODE_WRITE_RATE), time::currentTimeNanos);
+        this.writes = bucket(quotas.writeRate(), time);
+        this.reads = bucket(quotas.readRate(), time);
+        this.nodeLimiter = new NodeRateLimiter(quotas.nodeWriteRate(), time::currentTimeNanos);
         this.random = random;
     }
 
@@ -38,13 +37,13 @@ final class NamespaceRateLimiter {
                 .build();
     }
 
-    Settings quotas() {
+    Quotas quotas() {
         return quotas;
     }
 
     /** @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its write rate limit */
     void admitWrite() {
-        admit(writes, "write", quotas.get(Setting.QUOTA_WRITE_RATE));
+        admit(writes, "write", quotas.writeRate());
     }
 
     /** Returns the per-node rate limiter, which applies in addition to the namespace's limits. */
@@ -54,7 +53,7 @@ final class NamespaceRateLimiter {
 
     /** @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its read rate limit */
     void admitRead() {
-        admit(reads, "read", quotas.get(Setting.QUOTA_READ_RATE));
+        admit(reads, "read", quotas.readRate());
     }
 
     /**

@@ -1,9 +1,8 @@
 package io.rollcall.server.limits.admission;
 
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -46,13 +45,13 @@ public final class OpenCalls {
      * @param headerBytes the size of the call's headers
      * @throws RefusedException if the namespace has reached its limit of open calls or of call memory
      */
-    void begin(int headerBytes, Settings quotas) {
+    void begin(int headerBytes, Quotas quotas) {
         long cost = cost(headerBytes);
         long packed = open.addAndGet(cost);
-        if (packed / ONE_CALL > quotas.get(Setting.QUOTA_CALLS)) {
+        if (packed / ONE_CALL > quotas.calls()) {
             open.addAndGet(-cost);
             throw Refusal.TOO_MANY_CALLS
-                    .because("this namespace has too many open calls (limit: " + quotas.get(Setting.QUOTA_CALLS) + ")")
+                    .because("this namespace has too many open calls (limit: " + quotas.calls() + ")")
                     .retryAfter(RETRY_WHEN_FULL);
         }
         requireMemory(packed, cost, quotas);
@@ -64,19 +63,19 @@ public final class OpenCalls {
      * @param bytes the number of bytes to add, or a negative number to release memory
      * @throws RefusedException if the namespace would exceed its call memory quota
      */
-    void addRetainedBytes(long bytes, Settings quotas) {
+    void addRetainedBytes(long bytes, Quotas quotas) {
         long packed = open.addAndGet(bytes);
         if (bytes > 0) {
             requireMemory(packed, bytes, quotas);
         }
     }
 
-    private void requireMemory(long packed, long added, Settings quotas) {
-        if (packed % ONE_CALL > quotas.get(Setting.QUOTA_CALL_MEMORY)) {
+    private void requireMemory(long packed, long added, Quotas quotas) {
+        if (packed % ONE_CALL > quotas.callMemory()) {
             open.addAndGet(-added);
             throw Refusal.TOO_MUCH_CALL_MEMORY
                     .because("this namespace's open calls use too much memory (limit: "
-                            + quotas.get(Setting.QUOTA_CALL_MEMORY) + " bytes; each call uses " + CALL_BYTES
+                            + quotas.callMemory() + " bytes; each call uses " + CALL_BYTES
                             + " bytes plus its headers)")
                     .retryAfter(RETRY_WHEN_FULL);
         }
@@ -110,11 +109,11 @@ public final class OpenCalls {
      *
      * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
      */
-    void reserveReply(long bytes, Settings quotas) {
+    void reserveReply(long bytes, Quotas quotas) {
         if (!tryReserve(bytes, quotas)) {
             throw Refusal.RESPONSE_BUFFER_FULL
                     .because("this namespace's clients have too many unread replies (limit: "
-                            + quotas.get(Setting.QUOTA_BUFFERED_BYTES)
+                            + quotas.bufferedBytes()
                             + " bytes); read the pending replies, or use pagination")
                     .retryAfter(RETRY_WHEN_FULL);
         }
@@ -125,18 +124,18 @@ public final class OpenCalls {
      *
      * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
      */
-    void reserveRequest(long bytes, Settings quotas) {
+    void reserveRequest(long bytes, Quotas quotas) {
         if (!tryReserve(bytes, quotas)) {
             throw Refusal.REQUEST_BUFFER_FULL
                     .because("this namespace's partially received requests use too much memory (limit: "
-                            + quotas.get(Setting.QUOTA_BUFFERED_BYTES) + " bytes); finish sending those requests first")
+                            + quotas.bufferedBytes() + " bytes); finish sending those requests first")
                     .retryAfter(RETRY_WHEN_FULL);
         }
     }
 
-    private boolean tryReserve(long bytes, Settings quotas) {
+    private boolean tryReserve(long bytes, Quotas quotas) {
         long total = buffered.addAndGet(bytes);
-        boolean fits = total <= quotas.get(Setting.QUOTA_BUFFERED_BYTES) || total <= bytes;
+        boolean fits = total <= quotas.bufferedBytes() || total <= bytes;
         if (!fits) {
             buffered.addAndGet(-bytes);
         }

@@ -134,7 +134,8 @@ class HttpSdServiceTest {
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
         quotas = new NamespaceQuotas(config.quotas());
-        Connections connections = new Connections(policies, quotas, trust, tokens, identityListener, Clock.systemUTC());
+        Connections connections =
+                new Connections(policies, quotas::maxConnections, trust, tokens, identityListener, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, identityListener);
         admission = new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), 1_024);
         registry = Registry.open(new FakeRegistryStore(), policies.served(), List.of(), Clock.systemUTC(), ticker);

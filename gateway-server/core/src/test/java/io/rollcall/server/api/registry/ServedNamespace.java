@@ -25,7 +25,6 @@ import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
-import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.TestTicker;
@@ -82,8 +81,12 @@ final class ServedNamespace implements AutoCloseable {
                 registry,
                 leases,
                 TestLease.renewer(leases),
-                SETTINGS,
-                new NamespaceQuotas(Map.of(ALPHA, Registrations.UNBOUNDED)),
+                SETTINGS.leases(),
+                new NamespaceQuotas(Map.of(
+                        ALPHA,
+                        SETTINGS.with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
+                                .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)
+                                .with(Setting.QUOTA_METADATA, Long.MAX_VALUE))),
                 new LostBranchDetector(alarms, System::nanoTime),
                 task -> {
                     offloadedLists.incrementAndGet();

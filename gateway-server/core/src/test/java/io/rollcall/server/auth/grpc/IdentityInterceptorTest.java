@@ -64,7 +64,8 @@ class IdentityInterceptorTest {
         NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
-        connections = new Connections(policies, quotas, trust, tokens, IdentityListener.NOOP, Clock.systemUTC());
+        connections = new Connections(
+                policies, quotas::maxConnections, trust, tokens, IdentityListener.NOOP, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, IdentityListener.NOOP);
         identifier = new ConnectionIdentifier(authenticator, transport -> disconnects::incrementAndGet);
     }

@@ -8,17 +8,13 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.auth.Connection;
-import io.rollcall.server.auth.cert.ValidPath;
 import io.rollcall.server.auth.identity.SpiffeId;
-import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusedException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +34,7 @@ class IdentityFuzzTest {
     private static Path dir;
 
     private static TokenVerifier verifier;
-    private static Connection connection;
+    private static TokenPresenter presenter;
 
     @BeforeAll
     static void createVerifier() throws Exception {
@@ -52,17 +48,11 @@ class IdentityFuzzTest {
                 namespace, config.get(Setting.AUDIENCE), config.get(Setting.MAX_TOKEN_LIFETIME), () -> keys);
         DevNamespace alpha = certs.namespace("alpha");
         var leaf = alpha.node(1).credential().certificate();
-        connection = new Connection(
-                new ClientTrustManager.Validation(
-                        SpiffeId.parse(alpha.name().node(1)), 1, new ValidPath(leaf, List.of(0), Long.MAX_VALUE)),
-                leaf,
-                () -> new X509Certificate[] {leaf},
-                "",
-                () -> {});
+        presenter = new TokenPresenter(alpha.name().node(1), leaf);
         // Check that a valid token is accepted, so that the fuzz test cannot pass by refusing everything.
         assertThat(verifier.verify(
                                 alpha.node(1).token(),
-                                connection,
+                                presenter,
                                 null,
                                 Clock.systemUTC().instant())
                         .validUntilMillis())
@@ -88,8 +78,8 @@ class IdentityFuzzTest {
     @FuzzTest(maxDuration = "1m")
     void tokens(FuzzedDataProvider data) {
         String text = data.consumeRemainingAsString();
-        connection.setLastFreeVerificationMillis(0); // Exempts each input from the signature budget.
-        assertThatThrownBy(() -> verifier.verify(text, connection, null, Instant.now()))
+        presenter.lastFreeVerificationMillis = 0; // Exempts each input from the signature budget.
+        assertThatThrownBy(() -> verifier.verify(text, presenter, null, Instant.now()))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageStartingWith("token: ");
     }

@@ -9,7 +9,6 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
@@ -55,7 +54,7 @@ class TokenVerifierTest {
     private final TokenCache tokens = new TokenCache();
     private final TestClock clock = new TestClock(NOW);
     private TrustPolicies policies;
-    private Connection connection;
+    private TokenPresenter presenter;
     private TokenSpec validSpec;
 
     @BeforeAll
@@ -78,18 +77,18 @@ class TokenVerifierTest {
     @BeforeEach
     void connect() throws Exception {
         policies = TestTrustPolicies.of(config, clock);
-        connection = connection(alpha.node(1));
+        presenter = presenter(alpha.node(1));
         validSpec = alpha.tokens().specFor(alpha.node(1).credential().certificate());
     }
 
-    private Connection connection(DevCredentials node) throws Exception {
+    private TokenPresenter presenter(DevCredentials node) throws Exception {
         X509Certificate[] chain = {node.credential().certificate()};
-        return new Connection(
-                new ClientTrustManager(policies, clock).validate(chain), chain[0], () -> chain, "", () -> {});
+        return new TokenPresenter(
+                new ClientTrustManager(policies, clock).validate(chain).id().toString(), chain[0]);
     }
 
     private VerifiedToken verify(String header, Instant now) {
-        return tokens.verify(connection, policies.find(ALPHA), header, null, now.toEpochMilli());
+        return tokens.verify(presenter, policies.find(ALPHA), header, null, now.toEpochMilli());
     }
 
     private VerifiedToken verify(TokenSpec spec, Instant now) {
@@ -108,12 +107,12 @@ class TokenVerifierTest {
      * authorization header are skipped, because {@code AuthenticatorTest} covers them.
      */
     private void assertAllRefused(DevNamespace namespace, List<HostileTokens.Case> hostile) throws Exception {
-        Connection node3Connection = connection(namespace.node(3));
+        TokenPresenter node3 = presenter(namespace.node(3));
         TrustPolicy policy = policies.find(new NamespaceName(namespace.name().toString()));
         for (HostileTokens.Case bad : hostile) {
             if (bad.authorization().size() == 1) {
                 String header = bad.authorization().get(0);
-                assertThatThrownBy(() -> tokens.verify(node3Connection, policy, header, null, NOW.toEpochMilli()))
+                assertThatThrownBy(() -> tokens.verify(node3, policy, header, null, NOW.toEpochMilli()))
                         .as(bad.description())
                         .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                                 .isEqualTo(bad.expected()))
@@ -138,7 +137,7 @@ class TokenVerifierTest {
                 .without("jti");
         String header = "Bearer " + bindingOptional.tokens().token(svid);
         TrustPolicy policy = policies.find(new NamespaceName("loose"));
-        assertThat(tokens.verify(connection(bindingOptional.node(3)), policy, header, null, NOW.toEpochMilli())
+        assertThat(tokens.verify(presenter(bindingOptional.node(3)), policy, header, null, NOW.toEpochMilli())
                         .id())
                 .matches("sha256:[\\w-]{10,}");
     }
@@ -197,7 +196,7 @@ class TokenVerifierTest {
     @Test
     void aTokenThatWasVerified_isNotVerifiedAgain_untilThePolicyChanges() {
         VerifiedToken first = verify(validSpec, NOW);
-        assertThat(tokens.verify(connection, policies.find(ALPHA), first.header(), null, NOW.toEpochMilli()))
+        assertThat(tokens.verify(presenter, policies.find(ALPHA), first.header(), null, NOW.toEpochMilli()))
                 .isSameAs(first);
         assertThat(tokens.verifications()).isEqualTo(1);
         policies.advanceGeneration(ALPHA);
@@ -218,7 +217,7 @@ class TokenVerifierTest {
         assertRefused(Refusal.RATE_EXCEEDED, "too many new or invalid tokens", validSpec, NOW);
 
         String header = "Bearer " + alpha.node(2).token();
-        assertThat(tokens.verify(connection(alpha.node(2)), policies.find(ALPHA), header, null, NOW.toEpochMilli())
+        assertThat(tokens.verify(presenter(alpha.node(2)), policies.find(ALPHA), header, null, NOW.toEpochMilli())
                         .header())
                 .isEqualTo(header);
         assertThat(verify(validSpec, NOW.plusSeconds(1)).id()).isNotEmpty();
@@ -239,7 +238,7 @@ class TokenVerifierTest {
     void i4_aPolicyChangeThatKeepsTheKey_doesNotVerifyTheSignatureAgain() {
         VerifiedToken first = verify(validSpec, NOW);
         TrustPolicy reloaded = TestTrustPolicies.of(config, clock).find(ALPHA).withGeneration(99);
-        VerifiedToken second = tokens.verify(connection, reloaded, first.header(), first, NOW.toEpochMilli());
+        VerifiedToken second = tokens.verify(presenter, reloaded, first.header(), first, NOW.toEpochMilli());
         assertThat(second.generation()).isEqualTo(99);
         assertThat(second.signer()).isSameAs(first.signer());
     }

@@ -20,7 +20,6 @@ import io.rollcall.server.auth.cert.TrustBundle;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.testing.RsaKeys;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -114,8 +113,7 @@ class ClientChainTest {
         NamespaceConfig first = config.namespaces().get(0);
         NamespaceConfig changed = new NamespaceConfig(
                 first.name(), bundle, crl, first.jwks(), first.issuer(), first.requireTokenBinding(), false);
-        return TestTrustPolicies.trust(
-                new IdentityConfig(config.settings().with(Setting.DEV, true), List.of(changed)), CLOCK);
+        return TestTrustPolicies.trust(config.withNamespaces(List.of(changed)), CLOCK);
     }
 
     private static void assertAccepted(ClientTrustManager trust, X509Certificate... sent) {

@@ -17,9 +17,11 @@ import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.SignatureProviders;
 import io.rollcall.server.config.ConfigReader;
+import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.Settings;
 import io.rollcall.server.testing.RsaKeys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -57,6 +59,7 @@ class ClientTrustManagerTest {
     @TempDir
     private static Path directory;
 
+    private static Settings settings;
     private static IdentityConfig config;
     private static DevNamespace alpha;
     private static DevNamespace beta;
@@ -68,7 +71,9 @@ class ClientTrustManagerTest {
     static void issueCertificates() {
         DevCerts certs = DevCerts.in(directory, new TestClock(NOW));
         certs.issue(NodeRange.of("alpha", 1, 1), NodeRange.of("beta", 1, 1));
-        config = ConfigReader.read(certs.configuration(), Map.of()).identity();
+        GatewayConfig read = ConfigReader.read(certs.configuration(), Map.of());
+        settings = read.settings();
+        config = read.identity();
         alpha = certs.namespace("alpha");
         beta = certs.namespace("beta");
     }
@@ -286,7 +291,7 @@ class ClientTrustManagerTest {
         NamespaceConfig first = config.namespaces().get(0);
         NamespaceConfig changed = new NamespaceConfig(
                 first.name(), bundle, first.crl(), first.jwks(), first.issuer(), first.requireTokenBinding(), false);
-        IdentityConfig production = new IdentityConfig(config.settings().with(Setting.DEV, dev), List.of(changed));
+        IdentityConfig production = IdentityConfig.from(settings.with(Setting.DEV, dev), List.of(changed));
         return TestTrustPolicies.trust(production, new TestClock(NOW));
     }
 

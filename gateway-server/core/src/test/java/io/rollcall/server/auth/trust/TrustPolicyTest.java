@@ -109,7 +109,7 @@ class TrustPolicyTest {
     /** Reloads the trust files. Then simulates a restart, which must accept whatever the reload accepted (I3). */
     private void load() {
         assertThat(loader.apply(config, namespace)).isTrue();
-        active = TestTrustPolicies.of(new IdentityConfig(config.settings(), List.of(namespace)), clock)
+        active = TestTrustPolicies.of(config.withNamespaces(List.of(namespace)), clock)
                 .find(namespace.name())
                 .material();
         TrustMaterial reloaded = policies.find(namespace.name()).material();

@@ -9,10 +9,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 /** Tests how a stream's queued messages count against the quotas. */
 class CountedStreamTest {
     private static final int MAX_BUFFERED_BYTES = 10_000;
-    private static final Settings QUOTAS = TestSettings.DEFAULTS
+    private static final Quotas QUOTAS = Quotas.from(TestSettings.DEFAULTS
             .with(Setting.QUOTA_CALLS, 10)
             .with(Setting.QUOTA_CALL_MEMORY, 1L << 20)
-            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES);
+            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES));
 
     private final OpenCalls calls = new OpenCalls();
 
@@ -208,7 +208,7 @@ class CountedStreamTest {
         stream.setRetainedBytes(3_000);
         stream.setRetainedBytes(2_000);
         assertThat(calls.usage().heldBytes()).isEqualTo(fixed + 2_000);
-        long tooMuch = QUOTAS.get(Setting.QUOTA_CALL_MEMORY);
+        long tooMuch = QUOTAS.callMemory();
         assertThatThrownBy(() -> stream.setRetainedBytes(tooMuch))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));

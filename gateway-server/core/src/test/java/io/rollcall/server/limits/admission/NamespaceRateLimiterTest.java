@@ -14,6 +14,7 @@ import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.Random;
@@ -26,7 +27,9 @@ class NamespaceRateLimiterTest {
 
     private final TestTicker ticker = new TestTicker();
     private final NamespaceRateLimiter rates = new NamespaceRateLimiter(
-            TestSettings.DEFAULTS.with(Setting.QUOTA_WRITE_RATE, WRITE_RATE).with(Setting.QUOTA_READ_RATE, READ_RATE),
+            Quotas.from(TestSettings.DEFAULTS
+                    .with(Setting.QUOTA_WRITE_RATE, WRITE_RATE)
+                    .with(Setting.QUOTA_READ_RATE, READ_RATE)),
             new TimeMeter() {
                 @Override
                 public long currentTimeNanos() {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -17,10 +17,10 @@ class OpenCallsTest {
     private static final int MAX_CALLS = 2;
     private static final int MAX_CALL_BYTES = 10 * OpenCalls.CALL_BYTES;
     private static final int MAX_BUFFERED_BYTES = 1_000;
-    private static final Settings QUOTAS = TestSettings.DEFAULTS
+    private static final Quotas QUOTAS = Quotas.from(TestSettings.DEFAULTS
             .with(Setting.QUOTA_CALLS, MAX_CALLS)
             .with(Setting.QUOTA_CALL_MEMORY, (long) MAX_CALL_BYTES)
-            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES);
+            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES));
 
     private final OpenCalls calls = new OpenCalls();
 

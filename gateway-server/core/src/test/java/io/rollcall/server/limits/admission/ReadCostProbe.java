@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.limits.Quotas;
 import java.util.Random;
 
 /**
@@ -14,7 +15,7 @@ import java.util.Random;
  */
 public final class ReadCostProbe {
     private final NamespaceRateLimiter rates = new NamespaceRateLimiter(
-            TestSettings.DEFAULTS.with(Setting.QUOTA_READ_RATE, 1),
+            Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_READ_RATE, 1)),
             new TimeMeter() {
                 @Override
                 public long currentTimeNanos() {

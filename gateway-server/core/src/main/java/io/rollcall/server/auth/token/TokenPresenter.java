@@ -1,0 +1,38 @@
+package io.rollcall.server.auth.token;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+
+/** The client that presents tokens on one connection, as identified by its certificate. Thread-safe. */
+public final class TokenPresenter {
+    private final String spiffeId;
+    private final String thumbprint;
+
+    /** When a token was last verified without charging the {@link SignatureBudget}, or 0 if none was. */
+    volatile long lastFreeVerificationMillis;
+
+    /** @param spiffeId the SPIFFE ID in {@code certificate}, which a token's subject must match */
+    public TokenPresenter(String spiffeId, X509Certificate certificate) throws CertificateEncodingException {
+        this.spiffeId = spiffeId;
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+            this.thumbprint = Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+    }
+
+    String spiffeId() {
+        return spiffeId;
+    }
+
+    /**
+     * Returns the certificate's {@code x5t#S256} thumbprint: its SHA-256 hash in unpadded base64url (RFC 8705 §3.1).
+     */
+    public String thumbprint() {
+        return thumbprint;
+    }
+}
