@@ -1,10 +1,10 @@
 package io.rollcall.server;
 
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.OpenFiles;
-import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.limits.MemoryEstimate;
+import io.rollcall.server.ops.system.OpenFiles;
+import io.rollcall.server.ops.system.OwnerOnly;
 import java.util.ArrayList;
 import java.util.List;
 

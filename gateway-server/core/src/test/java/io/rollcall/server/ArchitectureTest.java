@@ -30,6 +30,7 @@ class ArchitectureTest {
     /** The packages, lowest first. A package may depend only on the packages before it. */
     private static final List<String> LAYERS = List.of(
             "namespace",
+            "ops.system",
             "ops.watchdog",
             "error",
             "ops.alarm",

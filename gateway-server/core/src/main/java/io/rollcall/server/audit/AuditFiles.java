@@ -1,6 +1,6 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.config.OwnerOnly;
+import io.rollcall.server.ops.system.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.server.audit.AuditEvent.Kind;
-import io.rollcall.server.config.FileFailure;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
+import io.rollcall.server.ops.system.FileFailure;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.AuditEnd.Lines;

@@ -1,6 +1,6 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.config.UserPath;
+import io.rollcall.server.ops.system.UserPath;
 import io.rollcall.server.ops.watchdog.Program;
 import java.io.IOException;
 import java.nio.file.Files;

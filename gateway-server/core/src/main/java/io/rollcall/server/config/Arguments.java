@@ -1,5 +1,7 @@
 package io.rollcall.server.config;
 
+import io.rollcall.server.ops.system.UserPath;
+import io.rollcall.server.ops.system.Version;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

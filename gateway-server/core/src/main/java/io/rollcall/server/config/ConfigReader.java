@@ -2,6 +2,7 @@ package io.rollcall.server.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.system.OpenFiles;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

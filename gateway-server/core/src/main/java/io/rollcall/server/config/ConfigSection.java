@@ -1,6 +1,7 @@
 package io.rollcall.server.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.ops.system.UserPath;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

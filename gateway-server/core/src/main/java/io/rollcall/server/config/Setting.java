@@ -4,6 +4,7 @@ import io.rollcall.adminui.oidc.GroupRoles;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.net.Network;
+import io.rollcall.server.ops.system.UserPath;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

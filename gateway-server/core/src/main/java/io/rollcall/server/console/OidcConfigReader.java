@@ -2,10 +2,10 @@ package io.rollcall.server.console;
 
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.server.auth.cert.PemFile;
-import io.rollcall.server.config.FileFailure;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.SmallFile;
+import io.rollcall.server.ops.system.FileFailure;
+import io.rollcall.server.ops.system.SmallFile;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.URI;

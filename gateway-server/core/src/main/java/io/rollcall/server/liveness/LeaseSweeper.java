@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  *
  * <p>A node is suspected when it misses heartbeats, or when its heartbeat stream closes and no heartbeat follows within
  * a grace period. The node becomes active again with its next heartbeat. The node's lease expires, and the node is
- * marked failed, when no heartbeat has arrived for longer than {@link LeaseSettings#nodeTimeout}, excluding the gateway's
- * own pauses ({@link GatewayPauses}). A failed node is removed from the node list after
+ * marked failed, when no heartbeat has arrived for longer than {@link LeaseSettings#nodeTimeout}, excluding the
+ * gateway's own pauses ({@link GatewayPauses}). A failed node is removed from the node list after
  * {@link LeaseSettings#failedRetention}.
  *
  * <p>A dedicated thread checks the leases and seals those that have timed out. A sealed lease cannot be renewed while

@@ -1,7 +1,6 @@
 package io.rollcall.server.transport;
 
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.reload.FileWatch;
@@ -9,6 +8,7 @@ import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.reload.WatchedFiles;
 import io.rollcall.server.ops.reload.WatchedFiles.Outcome;
+import io.rollcall.server.ops.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,7 +1,7 @@
 package io.rollcall.server.transport;
 
 import io.netty.handler.ssl.OpenSsl;
-import io.rollcall.server.config.NativeLibrary;
+import io.rollcall.server.ops.system.NativeLibrary;
 import java.io.IOException;
 import java.util.List;
 

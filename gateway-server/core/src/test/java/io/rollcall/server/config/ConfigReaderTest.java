@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.system.OpenFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

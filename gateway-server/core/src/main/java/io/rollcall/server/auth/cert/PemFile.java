@@ -2,8 +2,8 @@ package io.rollcall.server.auth.cert;
 
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
-import io.rollcall.server.config.FileFailure;
-import io.rollcall.server.config.SmallFile;
+import io.rollcall.server.ops.system.FileFailure;
+import io.rollcall.server.ops.system.SmallFile;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.rollcall.server.auth.cert;
 
-import io.rollcall.server.config.StartRefusedException;
+import io.rollcall.server.ops.system.StartRefusedException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

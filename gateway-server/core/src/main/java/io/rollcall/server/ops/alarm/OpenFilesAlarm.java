@@ -1,6 +1,6 @@
 package io.rollcall.server.ops.alarm;
 
-import io.rollcall.server.config.OpenFiles;
+import io.rollcall.server.ops.system.OpenFiles;
 import java.util.function.LongSupplier;
 
 /**

@@ -1,7 +1,7 @@
 package io.rollcall.server.ops.reload;
 
-import io.rollcall.server.config.OpenFiles;
-import io.rollcall.server.config.SmallFile;
+import io.rollcall.server.ops.system.OpenFiles;
+import io.rollcall.server.ops.system.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

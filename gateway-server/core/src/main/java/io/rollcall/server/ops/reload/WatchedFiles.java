@@ -1,9 +1,9 @@
 package io.rollcall.server.ops.reload;
 
 import io.rollcall.server.config.ConfigException;
-import io.rollcall.server.config.StartRefusedException;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
+import io.rollcall.server.ops.system.StartRefusedException;
 import io.rollcall.server.ops.watchdog.CatchAll;
 import java.io.IOException;
 import java.util.function.Supplier;

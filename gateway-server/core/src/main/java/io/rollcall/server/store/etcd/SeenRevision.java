@@ -1,7 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.server.config.OwnerOnly;
+import io.rollcall.server.ops.system.OwnerOnly;
 import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.Row;

@@ -1,7 +1,7 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.config.UserPath;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.system.UserPath;
 import io.rollcall.server.ops.watchdog.Program;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.DurableFiles;

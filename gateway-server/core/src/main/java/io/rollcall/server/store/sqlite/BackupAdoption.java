@@ -1,7 +1,7 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.config.OwnerOnly;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.system.OwnerOnly;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.DurableFiles;

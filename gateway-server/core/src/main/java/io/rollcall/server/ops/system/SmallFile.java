@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.server.ops.system;
 
 import java.io.IOException;
 import java.io.InputStream;

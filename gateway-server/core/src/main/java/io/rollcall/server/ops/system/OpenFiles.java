@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.server.ops.system;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;

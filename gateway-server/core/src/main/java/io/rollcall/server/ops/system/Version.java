@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.server.ops.system;
 
 /** The version of the gateway. */
 public final class Version {

@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.server.ops.system;
 
 /**
  * Thrown if a namespace's trust files (CA bundle, revocation list or signing keys) have an error that is serious enough

@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.server.ops.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

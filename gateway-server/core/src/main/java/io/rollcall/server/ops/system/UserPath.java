@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.server.ops.system;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -31,7 +31,7 @@ public final class UserPath {
     }
 
     /** Parses a path and resolves it against the given directory. */
-    static Path in(Path directory, String text) {
+    public static Path in(Path directory, String text) {
         return directory.resolve(parse(text));
     }
 
