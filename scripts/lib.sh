@@ -358,5 +358,5 @@ run_with_etcd() {
     echo "$task: the FILE argument is missing (see --help)" >&2
     exit 2
   }
-  run_gateway_tool cluster.EtcdBackupTool "$task" "$file" ${options[@]+"${options[@]}"}
+  run_gateway_tool store.etcd.EtcdBackupTool "$task" "$file" ${options[@]+"${options[@]}"}
 }

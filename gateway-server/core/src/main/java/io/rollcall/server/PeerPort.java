@@ -8,6 +8,7 @@ import io.rollcall.server.cluster.ClusterCoordinator;
 import io.rollcall.server.cluster.forward.ForwardedCallerInterceptor;
 import io.rollcall.server.cluster.forward.ForwardedHeartbeatService;
 import io.rollcall.server.cluster.forward.OwnerRevisionInterceptor;
+import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.cluster.peer.PeerEndpoint;
 import io.rollcall.server.cluster.peer.PeerInterceptor;
 import io.rollcall.server.config.GatewayConfig;
@@ -20,7 +21,6 @@ import io.rollcall.server.error.RefusalThrottle;
 import io.rollcall.server.error.ReplyBudget;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.store.etcd.Reachability;
 import io.rollcall.server.transport.EventLoops;
 import io.rollcall.server.transport.SocketTracker;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class PeerPort {
         this.peers = peers;
         this.closer = closer;
         PeerInterceptor gateways =
-                new PeerInterceptor(peers.trust, cluster.store.gateways()::isRunning, core.audit.refusals());
+                new PeerInterceptor(peers.trust, cluster.membership::isRunning, core.audit.refusals());
         SocketTracker sockets = closer.register(SocketTracker.forPeers(core.audit.access(), core.ticker));
         eventLoops = sockets.eventLoops();
         // The PeerInterceptor audits the refusals of gateways. The refusal of a forwarded call is not throttled or
@@ -124,7 +124,7 @@ final class PeerPort {
                         + " until the connection recovers or the namespaces get a new owner",
                 REMEDY);
         alarms.raiseIf(
-                cluster.store.hasSteppedDown(),
+                cluster.slots.hasSteppedDown(),
                 AlarmType.STEPPED_DOWN,
                 "this gateway has stepped down because it cannot communicate with other gateways",
                 "this gateway has given up all its namespaces, and its readiness probe fails",

@@ -1,12 +1,12 @@
 package io.rollcall.server;
 
 import io.rollcall.server.auth.trust.PeerTrust;
-import io.rollcall.server.cluster.ClusterCoordinator;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.OidcConfigReader;
 import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import java.io.IOException;
 import java.time.Clock;
@@ -35,7 +35,7 @@ record RestartCheck(GatewayConfig startupConfig, Clock clock) implements Reloada
     private void loadCredentials(GatewayConfig config) throws IOException {
         var unusedOidc = OidcConfigReader.of(config);
         if (config.isShared()) {
-            try (EtcdClient etcd = new EtcdClient(ClusterCoordinator.address(config))) {
+            try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
                 etcd.checkCredentialFiles();
             }
             if (config.get(Setting.PEER_PORT).isPresent()) {

@@ -1,8 +1,6 @@
 package io.rollcall.server.cluster;
 
 import io.rollcall.etcd.StatusResponse;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.store.etcd.EtcdClient;
@@ -11,50 +9,69 @@ import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.EtcdVersion;
 import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
-import java.util.Map;
+import java.time.Duration;
 import java.util.SortedSet;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodic etcd maintenance for {@link ClusterCoordinator}: compacts old etcd revisions and raises alarms about the
- * health of etcd. Used by a single thread, which may block on etcd.
+ * Periodically compacts old etcd revisions, and raises alarms about the health of etcd and of the gateway cluster.
+ * Thread-safe.
  */
 final class EtcdMaintenance {
     private static final Logger log = LoggerFactory.getLogger(EtcdMaintenance.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final EtcdClient etcd;
     private final EtcdStore store;
     private final SeenRevision seen;
     private final EtcdCompactor compactor;
+    private final Supplier<SortedSet<String>> differingSettings;
     private final Alarms alarms;
     private final boolean isDev;
     private volatile String warning = "";
 
-    EtcdMaintenance(GatewayConfig config, EtcdClient etcd, EtcdStore store, SeenRevision seen, Alarms alarms) {
+    /** @param differingSettings returns the settings that must be the same on all gateways, but are not */
+    EtcdMaintenance(
+            EtcdClient etcd,
+            EtcdStore store,
+            SeenRevision seen,
+            EtcdCompactor compactor,
+            Supplier<SortedSet<String>> differingSettings,
+            Alarms alarms,
+            boolean isDev) {
         this.etcd = etcd;
         this.store = store;
         this.seen = seen;
-        this.compactor = new EtcdCompactor(etcd, config.get(Setting.ETCD_PREFIX), config.get(Setting.ETCD_COMPACT));
+        this.compactor = compactor;
+        this.differingSettings = differingSettings;
         this.alarms = alarms;
-        this.isDev = config.get(Setting.DEV);
+        this.isDev = isDev;
     }
 
-    /** Returns a warning about etcd for administrators, or an empty string if there is none. Thread-safe. */
+    /** @param timer a dedicated thread, because the tasks can block on etcd for seconds */
+    void start(ScheduledExecutorService timer) {
+        var unusedCheck = timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        var unusedCompaction =
+                timer.scheduleWithFixedDelay(this::compact, 0, EtcdCompactor.INTERVAL.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Returns a warning about etcd for administrators, or an empty string if there is none. */
     String warning() {
         return warning;
     }
 
-    /**
-     * Records the latest etcd revision that this gateway has seen, so that a later rollback of etcd can be detected.
-     * Then raises or clears the alarms about etcd and the gateway cluster.
-     *
-     * @param settings this gateway's values of the settings that must be the same on all gateways; an alarm is raised
-     *     if another gateway has different values
-     */
-    void check(Map<String, String> settings) {
+    /** Records the latest etcd revision that this gateway has seen, so that a later rollback can be detected. */
+    void saveSeenRevision() throws IOException {
+        seen.update(store.registryId(), store.appliedRevision());
+    }
+
+    private void check() {
         try {
-            seen.update(store.registryId(), store.gateways().reached());
+            saveSeenRevision();
             alarms.raiseIf(
                     store.isRolledBack(),
                     AlarmType.ETCD_ROLLED_BACK,
@@ -67,7 +84,7 @@ final class EtcdMaintenance {
                     "other gateways write a storage format that this version cannot read",
                     "this gateway does not serve nodes, and its console shows stale data",
                     "upgrade this gateway to the version that the other gateways run");
-            SortedSet<String> differing = store.gateways().differingSettings(settings);
+            SortedSet<String> differing = differingSettings.get();
             alarms.raiseIf(
                     !differing.isEmpty(),
                     AlarmType.SETTINGS_MISMATCH,
@@ -91,7 +108,7 @@ final class EtcdMaintenance {
                     "this etcd bug can cause an unnecessary failover to another gateway",
                     "upgrade etcd to 3.4.31, 3.5.13 or later");
         } catch (IOException e) {
-            log.debug("etcd health check failed", e); // ClusterCoordinator already warns that etcd is unreachable
+            log.debug("etcd health check failed", e); // OwnershipLoop already warns that etcd is unreachable
         }
     }
 
@@ -108,7 +125,7 @@ final class EtcdMaintenance {
     }
 
     /** Compacts the etcd revisions that are older than the retention period. */
-    void compact() {
+    private void compact() {
         try {
             alarms.raiseIf(
                     !compactor.compact(),

@@ -6,20 +6,19 @@ import java.io.IOException;
 import java.util.HexFormat;
 
 /** Encodes rows as etcd values. A value consists of the checksum in hexadecimal, a space, and the row's JSON. */
-final class ChecksummedValue {
+public final class ChecksummedValue {
     private static final int CHECKSUM_DIGITS = 8;
 
     private ChecksummedValue() {}
 
-    static <T> ByteString write(Row<T> row, String namespace, long key, T value) throws IOException {
+    public static <T> ByteString write(Row<T> row, String namespace, long key, T value) throws IOException {
         String body = row.write(value);
         return ByteString.copyFromUtf8(
                 HexFormat.of().toHexDigits((int) row.checksum(namespace, key, body)) + " " + body);
     }
 
     /** @throws IOException if the value is corrupt */
-    static <T> T read(Row<T> row, String namespace, long key, ByteString value) throws IOException {
-
+    public static <T> T read(Row<T> row, String namespace, long key, ByteString value) throws IOException {
         try {
             long checksum = Long.parseLong(value.substring(0, CHECKSUM_DIGITS).toStringUtf8(), 16);
             return row.read(namespace, key, value.substring(CHECKSUM_DIGITS + 1).toByteArray(), checksum);

@@ -1,6 +1,9 @@
 package io.rollcall.server.store.etcd;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.server.config.EtcdEndpoint;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,5 +27,17 @@ public record EtcdAddress(
         Optional<Path> login) {
     public EtcdAddress {
         members = List.copyOf(members);
+    }
+
+    /** Returns the endpoints and credentials that the {@code etcd-*} settings specify. */
+    public static EtcdAddress of(GatewayConfig config) {
+        return new EtcdAddress(
+                config.get(Setting.ETCD_ENDPOINTS).stream()
+                        .map(EtcdEndpoint::address)
+                        .toList(),
+                config.get(Setting.ETCD_CA),
+                config.get(Setting.ETCD_CERTIFICATE),
+                config.get(Setting.ETCD_KEY),
+                config.get(Setting.ETCD_LOGIN));
     }
 }

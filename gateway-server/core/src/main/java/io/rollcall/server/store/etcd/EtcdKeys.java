@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * @param prefix the prefix of all keys; must end with a slash
  */
-record EtcdKeys(String prefix) {
+public record EtcdKeys(String prefix) {
     private static final String SLOTS = "w/slot/";
     private static final String COMMITS = "w/ns/";
 
@@ -35,7 +35,7 @@ record EtcdKeys(String prefix) {
         return key("");
     }
 
-    ByteString watched() {
+    public ByteString watched() {
         return key("w/");
     }
 
@@ -51,29 +51,29 @@ record EtcdKeys(String prefix) {
         return key("w/format");
     }
 
-    ByteString slots() {
+    public ByteString slots() {
         return key(SLOTS);
     }
 
-    ByteString slot(int number) {
+    public ByteString slot(int number) {
         return key(SLOTS + HexFormat.of().toHexDigits((byte) number));
     }
 
     /** Extracts the slot number from a key that starts with the {@link #slots} prefix. */
-    int slotNumber(ByteString key) {
+    public int slotNumber(ByteString key) {
         return HexFormat.fromHexDigits(key.toStringUtf8().substring(prefix.length() + SLOTS.length()));
     }
 
-    ByteString gateways() {
+    public ByteString gateways() {
         return key("w/gateway/");
     }
 
-    ByteString gateway(String id) {
+    public ByteString gateway(String id) {
         return key("w/gateway/" + id);
     }
 
     /** Extracts the gateway id from a key that starts with the {@link #gateways} prefix. */
-    String gatewayId(ByteString key) {
+    public String gatewayId(ByteString key) {
         return key.substring(gateways().size()).toStringUtf8();
     }
 

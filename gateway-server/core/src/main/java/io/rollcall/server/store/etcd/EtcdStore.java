@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
-import io.rollcall.net.HostPort;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.CommitInDoubtException;
@@ -20,20 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the registry in etcd, so that several gateways can share the registry. Namespaces are divided into groups
- * called slots. A gateway claims a slot by writing the gateway id to the slot's key, and owns the slot while that claim
- * stays in place (see {@link Slots}). Each commit is one etcd transaction (txn). The transaction succeeds only if this
- * gateway still owns the affected slots and no other commit has changed the same namespaces. For example, for the
- * namespace "alpha":
+ * called slots, and one gateway at a time holds the claim on a slot (see {@link SlotClaims}). Each commit is one etcd
+ * transaction (txn). The transaction succeeds only if this gateway still owns the affected slots and no other commit
+ * has changed the same namespaces. For example, for the namespace "alpha":
  *
  * <pre>
  *   if    the slot's key holds this gateway's claim, and the key w/ns/alpha holds the preceding commit
@@ -41,11 +35,9 @@ import org.slf4j.LoggerFactory;
  *   else  read the slot's key and w/ns/alpha, to determine whether an earlier attempt took effect
  * </pre>
  *
- * <p>Threading: as specified by {@link RegistryStore}, except that {@link #tick} runs on its own thread.
+ * <p>Threading: as specified by {@link RegistryStore}. The methods that this class adds are thread-safe.
  */
 public final class EtcdStore implements RegistryStore {
-    private static final Logger log = LoggerFactory.getLogger(EtcdStore.class);
-
     /**
      * The maximum number of operations and bytes in a commit. These limits keep a commit within etcd's own limits of
      * 128 operations and 1.5 MiB per transaction. The byte limit leaves a wide margin for two reasons: a changed node
@@ -66,9 +58,8 @@ public final class EtcdStore implements RegistryStore {
     private final String registryId;
     private final SecureRandom random;
     private final TimeSource timeSource;
-    private final Membership gateways;
-    private final GatewayLease lease;
-    private final Slots slots;
+    private final SlotClaims slots;
+    private final Replica replica;
     private final StoredFormat format;
     /** This gateway's most recent claim on each slot, by slot number. */
     private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
@@ -76,8 +67,6 @@ public final class EtcdStore implements RegistryStore {
     private final Claim unclaimed;
 
     private @Nullable Snapshot loaded;
-    private volatile @Nullable Replica replica;
-    private volatile @Nullable Follower follower;
     private @Nullable PendingCommit pending;
 
     /**
@@ -109,101 +98,33 @@ public final class EtcdStore implements RegistryStore {
         }
     }
 
-    private EtcdStore(
-            Etcd etcd,
-            EtcdKeys keys,
-            String gateway,
-            String registryId,
-            SlotRules rules,
-            SecureRandom random,
-            TimeSource timeSource,
-            Executor background) {
-        this.etcd = etcd;
-        this.keys = keys;
-        this.registryId = registryId;
-        this.random = random;
-        this.timeSource = timeSource;
-        this.gateways = new Membership(keys, gateway, timeSource);
-        this.lease = new GatewayLease(etcd, rules, timeSource);
-        this.slots =
-                new Slots(rules, etcd, keys, gateway, lease, gateways, timeSource, background, new OwnershipListener());
-        this.format = new StoredFormat(etcd, keys, rules.rebalanceDelay(), timeSource);
-        this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
-    }
-
     /**
      * Opens the registry, or creates it if there is none.
      *
-     * @param prefix the prefix of all keys; must end with a slash
-     * @param seen the file that stores this gateway's id and the latest etcd revision that this gateway has seen. No
-     *     other process may be using the same gateway id.
-     * @param background an executor whose tasks may block on etcd
+     * @param seen the file that stores the latest etcd revision that this gateway has seen
+     * @param listeners the receivers of the watched keys that are not part of the registry
      * @throws IOException if etcd is unreachable
      */
-    public static EtcdStore open(
+    public EtcdStore(
             Etcd etcd,
-            String prefix,
+            EtcdKeys keys,
             SeenRevision seen,
-            SlotRules rules,
+            SlotClaims slots,
+            List<KeyListener> listeners,
             SecureRandom random,
-            TimeSource timeSource,
-            Executor background)
+            TimeSource timeSource)
             throws IOException {
-        EtcdKeys keys = new EtcdKeys(prefix);
         StoredFormat.requireSupported(
                 keys, etcd.range(Requests.get(keys.format())).getKvsList());
-        String registryId = registryId(etcd, keys, seen, random);
-        Slots.releaseStaleClaims(etcd, keys, seen.gateway());
-        return new EtcdStore(etcd, keys, seen.gateway(), registryId, rules, random, timeSource, background);
-    }
-
-    /** Returns the registry id. If etcd has no registry yet, an id is generated and stored first. */
-    private static String registryId(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random)
-            throws IOException {
-        if (!RegistryPresence.check(etcd, keys)) {
-            seen.requireNoRegistrySeen(keys.prefix());
-        }
-        String newId = RegistryIds.newId(random);
-        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addCompare(Requests.hasModRevision(keys.meta(), 0))
-                .addCompare(Requests.hasModRevision(keys.unfinishedImport(), 0))
-                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
-                .addFailure(Requests.read(keys.meta()))
-                .build());
-        String id = response.getSucceeded() ? newId : idIn(response);
-        if (id.isEmpty()) {
-            throw RegistryPresence.unfinishedImport(keys); // the import began after the check above
-        }
-        seen.requireNotRolledBack(id, response.getHeader().getRevision());
-        return id;
-    }
-
-    private static String idIn(TxnResponse response) {
-        return response.getResponses(0).getResponseRange().getKvsList().stream()
-                .map(value -> value.getValue().toStringUtf8())
-                .findFirst()
-                .orElse("");
-    }
-
-    /**
-     * Records each slot that this gateway claims, and notifies the {@link Follower} when this gateway gains or loses a
-     * slot.
-     */
-    private final class OwnershipListener implements Slots.Listener {
-        @Override
-        public void promoted(int slot, Ownership ownership) {
-            claims.put(slot, new Claim(ownership.number(), RegistryIds.newBranch(random)));
-            follower().promoted(slot, ownership);
-        }
-
-        @Override
-        public CompletableFuture<Void> demoted(int slot) {
-            return follower().demoted(slot);
-        }
-
-        private Follower follower() {
-            return Objects.requireNonNull(follower);
-        }
+        this.etcd = etcd;
+        this.keys = keys;
+        this.registryId = RegistryPresence.findOrCreate(etcd, keys, seen, random);
+        this.random = random;
+        this.timeSource = timeSource;
+        this.slots = slots;
+        this.format = new StoredFormat(etcd, keys, timeSource);
+        this.replica = new Replica(etcd, keys, format, listeners, slots::abandon);
+        this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
     }
 
     @Override
@@ -213,7 +134,7 @@ public final class EtcdStore implements RegistryStore {
 
     @Override
     public int slot(NamespaceName namespace) {
-        return slots.of(namespace);
+        return slots.slotOf(namespace);
     }
 
     @Override
@@ -230,25 +151,19 @@ public final class EtcdStore implements RegistryStore {
         return LIMITS;
     }
 
-    /** Returns the gateways that share the store. */
-    public Membership gateways() {
-        return gateways;
+    /** Returns the negotiation of the format in which gateways write the registry. */
+    public StoredFormat format() {
+        return format;
     }
 
-    /** Returns the id of the gateway that owns a namespace, or an empty string if the namespace has no owner. */
-    public String owner(NamespaceName namespace) {
-        return slots.owner(slots.of(namespace));
-    }
-
-    /** Returns the ids of all gateways that own at least one slot. */
-    public Set<String> owners() {
-        return slots.owners();
+    /** Returns the latest etcd revision that this gateway has applied. */
+    public long appliedRevision() {
+        return replica.appliedRevision();
     }
 
     /** Returns whether etcd was rolled back since this gateway started. If so, the gateway no longer writes. */
     public boolean isRolledBack() {
-        Replica currentReplica = replica;
-        return currentReplica != null && currentReplica.isRolledBack();
+        return replica.isRolledBack();
     }
 
     /**
@@ -256,27 +171,7 @@ public final class EtcdStore implements RegistryStore {
      * so, this gateway no longer writes to etcd.
      */
     public boolean isOutdated() {
-        Replica currentReplica = replica;
-        return currentReplica != null && currentReplica.isOutdated();
-    }
-
-    /**
-     * Returns whether this gateway is connected to etcd. The gateway counts as connected if it is still replicating the
-     * registry and etcd has acknowledged a lease keepalive recently (within the lease TTL plus the grace period).
-     */
-    public boolean isConnected() {
-        return isParticipating() && lease.current().covers(timeSource.read());
-    }
-
-    /**
-     * Returns whether this gateway has temporarily released all slots because it is partitioned from other gateways.
-     */
-    public boolean hasSteppedDown() {
-        return slots.hasSteppedDown();
-    }
-
-    private boolean isParticipating() {
-        return !isRolledBack() && !isOutdated();
+        return replica.isOutdated();
     }
 
     @Override
@@ -287,51 +182,21 @@ public final class EtcdStore implements RegistryStore {
     }
 
     @Override
-    public void follow(Follower newFollower) {
-        follower = newFollower;
-        Replica currentReplica = new Replica(etcd, keys, slots, gateways, format, newFollower);
-        replica = currentReplica;
-        currentReplica.start(Objects.requireNonNull(loaded, "load() must be called first"));
+    public void follow(Follower follower) {
+        slots.follow(new SlotClaims.Listener() {
+            @Override
+            public void promoted(int slot, Ownership ownership) {
+                claims.put(slot, new Claim(ownership.number(), RegistryIds.newBranch(random)));
+                follower.promoted(slot, ownership);
+            }
+
+            @Override
+            public CompletableFuture<Void> demoted(int slot) {
+                return follower.demoted(slot);
+            }
+        });
+        replica.start(Objects.requireNonNull(loaded, "load() must be called first"), follower);
         loaded = null;
-    }
-
-    /**
-     * Keeps this gateway's etcd lease alive, and claims or releases slots as needed. Call this method several times per
-     * second after {@link #follow}. Blocks while it calls etcd.
-     */
-    public void tick() throws IOException {
-        if (isParticipating()) {
-            slots.tick();
-            format.raise(gateways.commonFormat());
-        }
-    }
-
-    /**
-     * Revokes the etcd lease of another gateway whose process has exited. This releases all slots that the gateway
-     * owned.
-     *
-     * @param peerAddress the address of that gateway's peer port
-     */
-    public void revokeLease(HostPort peerAddress) throws IOException {
-        for (long leaseId : gateways.leasesAt(peerAddress)) {
-            etcd.revoke(leaseId);
-        }
-    }
-
-    /** Publishes this gateway's membership record if an update is due. Blocks while it calls etcd. */
-    public void publish(Membership.Gateway self) throws IOException {
-        if (isParticipating()) {
-            gateways.publish(etcd, self, lease.current().id());
-        }
-    }
-
-    /**
-     * Releases all of this gateway's slots to the other gateways, and stops claiming slots.
-     *
-     * @return a future that completes once the other gateways can claim the slots
-     */
-    public CompletableFuture<Void> leave() {
-        return slots.leave();
     }
 
     @Override
@@ -354,7 +219,7 @@ public final class EtcdStore implements RegistryStore {
     }
 
     private boolean isUnderCurrentClaim(NamespaceChanges changes) {
-        int slot = slots.of(changes.namespace());
+        int slot = slots.slotOf(changes.namespace());
         Claim held = claim(slot);
         return held.token() != 0
                 && slots.token(slot) == held.token()
@@ -364,10 +229,6 @@ public final class EtcdStore implements RegistryStore {
     @Override
     public boolean resolveCommit() throws IOException {
         return settlePending(false).isCommitted();
-    }
-
-    private Replica requireReplica() {
-        return Objects.requireNonNull(replica, "follow() must be called first");
     }
 
     /**
@@ -415,8 +276,9 @@ public final class EtcdStore implements RegistryStore {
 
     private PendingCommit.Outcome settled(PendingCommit commit, PendingCommit.Outcome outcome) {
         if (outcome.etcdRevision() > 0) {
-            commit.changes().forEach(change -> requireReplica()
-                    .committed(change.namespace(), outcome.etcdRevision(), change.revision()));
+            commit.changes()
+                    .forEach(
+                            change -> replica.committed(change.namespace(), outcome.etcdRevision(), change.revision()));
         }
         outcome.lost().forEach(slots::lose);
         pending = null;
@@ -426,7 +288,7 @@ public final class EtcdStore implements RegistryStore {
     private PendingCommit prepare(List<NamespaceChanges> batch) throws IOException {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         List<PendingCommit.Claim> held = batch.stream()
-                .map(changes -> slots.of(changes.namespace()))
+                .map(changes -> slots.slotOf(changes.namespace()))
                 .distinct()
                 .map(slot -> new PendingCommit.Claim(slot, claim(slot).token()))
                 .toList();
@@ -441,7 +303,7 @@ public final class EtcdStore implements RegistryStore {
                     changes.namespace(),
                     changes.after().revision(),
                     changes.after().branch()));
-            request.addCompare(Requests.hasModRevision(key, requireReplica().lastCommit(changes.namespace())))
+            request.addCompare(Requests.hasModRevision(key, replica.lastCommit(changes.namespace())))
                     .addSuccess(Requests.put(
                             key,
                             Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written()),
@@ -473,27 +335,16 @@ public final class EtcdStore implements RegistryStore {
                 .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(registryId), 0))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
-        if (!idIn(response).equals(registryId)) {
+        if (!RegistryPresence.idIn(response).equals(registryId)) {
             throw new IOException(
                     "the registry in etcd was replaced while this gateway was running (its id has changed);"
                             + " restart the gateway");
         }
     }
 
-    /** Releases all slots, so that other gateways can take over immediately. */
     @Override
     public void close() {
-        try {
-            slots.close();
-        } catch (IOException e) {
-            log.warn(
-                    "could not release this gateway's slots; other gateways will take them over"
-                            + " when this gateway's etcd lease expires",
-                    e);
-        }
-        Replica currentReplica = replica;
-        if (currentReplica != null) {
-            currentReplica.close();
-        }
+        slots.close();
+        replica.close();
     }
 }

@@ -1,11 +1,43 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
+import io.rollcall.server.store.RegistryIds;
 import java.io.IOException;
+import java.security.SecureRandom;
 
 /** Distinguishes a complete registry and an unused prefix from a registry that is only partly there (D3). */
 final class RegistryPresence {
     private RegistryPresence() {}
+
+    /** Returns the registry id. If etcd has no registry yet, an id is generated and stored first. */
+    static String findOrCreate(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random) throws IOException {
+        if (!check(etcd, keys)) {
+            seen.requireNoRegistrySeen(keys.prefix());
+        }
+        String newId = RegistryIds.newId(random);
+        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
+                .addCompare(Requests.hasModRevision(keys.meta(), 0))
+                .addCompare(Requests.hasModRevision(keys.unfinishedImport(), 0))
+                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
+                .addFailure(Requests.read(keys.meta()))
+                .build());
+        String id = response.getSucceeded() ? newId : idIn(response);
+        if (id.isEmpty()) {
+            throw unfinishedImport(keys); // the import began after the check above
+        }
+        seen.requireNotRolledBack(id, response.getHeader().getRevision());
+        return id;
+    }
+
+    /** Returns the registry id that a failed transaction has read, or an empty string if there is none. */
+    static String idIn(TxnResponse response) {
+        return response.getResponses(0).getResponseRange().getKvsList().stream()
+                .map(value -> value.getValue().toStringUtf8())
+                .findFirst()
+                .orElse("");
+    }
 
     /**
      * Returns true if etcd has a registry, and false if it has none of a registry's keys.

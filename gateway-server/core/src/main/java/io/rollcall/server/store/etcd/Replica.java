@@ -10,6 +10,7 @@ import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the writes of all gateways through a single etcd watch, in revision order. This class passes commits to
- * the registry, changes in namespace ownership to {@link Slots}, and gateway membership records to {@link Membership}.
+ * the registry, and the keys that are not part of the registry to each {@link KeyListener}.
  *
  * <p>Threading: watch callbacks are serialized. The registry's writer thread concurrently looks up each namespace's
  * latest commit, and records the commits that this gateway makes.
@@ -27,11 +28,12 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private final Etcd etcd;
     private final EtcdKeys keys;
-    private final Slots slots;
-    private final Membership gateways;
     private final StoredFormat format;
-    private final Follower follower;
+    private final List<KeyListener> listeners;
+    private final Runnable onStop;
     private final Map<NamespaceName, LatestCommit> commits = new ConcurrentHashMap<>();
+    private volatile @Nullable Follower follower;
+    private volatile long appliedRevision;
     private volatile Etcd.@Nullable WatchHandle watchHandle;
     private volatile boolean isClosed;
     private volatile boolean isRolledBack;
@@ -45,20 +47,20 @@ final class Replica implements Etcd.Listener, AutoCloseable {
      */
     private record LatestCommit(long etcdRevision, long revision) {}
 
-    Replica(Etcd etcd, EtcdKeys keys, Slots slots, Membership gateways, StoredFormat format, Follower follower) {
+    /** @param onStop runs when etcd was rolled back or has a format that this gateway version cannot read */
+    Replica(Etcd etcd, EtcdKeys keys, StoredFormat format, List<KeyListener> listeners, Runnable onStop) {
         this.etcd = etcd;
         this.keys = keys;
-        this.slots = slots;
-        this.gateways = gateways;
         this.format = format;
-        this.follower = follower;
+        this.listeners = List.copyOf(listeners);
+        this.onStop = onStop;
     }
 
-    /** Applies a snapshot and starts watching from the next revision. */
-    void start(Snapshot snapshot) {
+    /** Applies a snapshot that the follower has already loaded, and starts watching from the next revision. */
+    void start(Snapshot snapshot, Follower newFollower) {
+        follower = newFollower;
         applySnapshot(snapshot);
-        slots.initialize(snapshot.watched());
-        watch(snapshot.revision() + 1);
+        watchAfter(snapshot);
     }
 
     private void applySnapshot(Snapshot snapshot) {
@@ -72,14 +74,20 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             }
         }
         snapshot.watched().forEach(format::apply);
-        gateways.reset(snapshot.watched());
-        gateways.reached(snapshot.revision());
+        appliedRevision = Math.max(appliedRevision, snapshot.revision());
     }
 
-    private synchronized void watch(long from) {
-        if (!isClosed) {
-            watchHandle = etcd.watch(keys.watched(), from, this);
+    private void watchAfter(Snapshot snapshot) {
+        listeners.forEach(listener -> listener.reset(snapshot.watched(), snapshot.revision()));
+        synchronized (this) {
+            if (!isClosed) {
+                watchHandle = etcd.watch(keys.watched(), snapshot.revision() + 1, this);
+            }
         }
+    }
+
+    long appliedRevision() {
+        return appliedRevision;
     }
 
     /** Returns the etcd revision of a namespace's latest commit, or 0 if the namespace has no commits. */
@@ -119,20 +127,18 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         KeyValue value = event.getKv();
         ByteString key = value.getKey();
         NamespaceName namespace = keys.commitNamespace(key).orElse(null);
-        gateways.reached(value.getModRevision());
+        appliedRevision = Math.max(appliedRevision, value.getModRevision());
         if (namespace != null) {
             if (event.getType() == Event.EventType.PUT) {
                 applyCommit(namespace, value);
             }
-        } else if (Requests.hasPrefix(keys.slots(), key)) {
-            slots.changed(event);
         } else if (key.equals(keys.meta())) {
             stopAfterRollback("the registry id has changed");
         } else if (key.equals(keys.format())) {
             StoredFormat.requireSupported(keys, List.of(value));
             format.apply(value);
         } else {
-            gateways.changed(event);
+            listeners.forEach(listener -> listener.changed(event));
         }
     }
 
@@ -147,7 +153,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                     + commit.firstRevision() + " after revision " + known.revision());
         }
         committed(namespace, value.getModRevision(), commit.revision());
-        follower.committed(namespace, commit.branch(), commit.entries(NodeMap.empty()));
+        Objects.requireNonNull(follower).committed(namespace, commit.branch(), commit.entries(NodeMap.empty()));
     }
 
     @Override
@@ -166,9 +172,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             try {
                 Snapshot snapshot = Snapshot.read(etcd, keys);
                 applySnapshot(snapshot);
-                follower.reloaded(snapshot.namespaces());
-                slots.resync(snapshot.watched(), snapshot.revision());
-                watch(snapshot.revision() + 1);
+                Objects.requireNonNull(follower).reloaded(snapshot.namespaces());
+                watchAfter(snapshot);
                 return;
             } catch (StoredFormat.TooNewException e) {
                 stopAsOutdated(e);
@@ -186,7 +191,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void stopAfterRollback(String reason) {
         isRolledBack = true;
-        slots.abandon();
+        onStop.run();
         log.error("etcd was rolled back ({}); this gateway makes no more changes until it is restarted", reason);
     }
 
@@ -197,7 +202,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
      */
     private void stopAsOutdated(StoredFormat.TooNewException cause) {
         isOutdated = true;
-        slots.abandon();
+        onStop.run();
         close();
         log.error("this gateway has stopped replicating and writing: {}", cause.getMessage());
     }

@@ -8,15 +8,15 @@ import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RequestOp;
 
 /** Factory methods for the parts of etcd requests. */
-final class Requests {
+public final class Requests {
     private Requests() {}
 
-    static RangeRequest get(ByteString key) {
+    public static RangeRequest get(ByteString key) {
         return RangeRequest.newBuilder().setKey(key).build();
     }
 
     /** Returns a request for all keys with a prefix. */
-    static RangeRequest.Builder all(ByteString prefix) {
+    public static RangeRequest.Builder all(ByteString prefix) {
         return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(rangeEnd(prefix));
     }
 
@@ -27,19 +27,15 @@ final class Requests {
         return ByteString.copyFrom(end);
     }
 
-    static boolean hasPrefix(ByteString prefix, ByteString key) {
-        return key.startsWith(prefix);
-    }
-
     /** @param lease the lease to attach the key to, or 0 for none */
-    static RequestOp put(ByteString key, ByteString value, long lease) {
+    public static RequestOp put(ByteString key, ByteString value, long lease) {
         return RequestOp.newBuilder()
                 .setRequestPut(
                         PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
                 .build();
     }
 
-    static RequestOp delete(ByteString key) {
+    public static RequestOp delete(ByteString key) {
         return RequestOp.newBuilder()
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
                 .build();
@@ -67,7 +63,7 @@ final class Requests {
      * Returns a comparison that holds if the key has the given mod revision. Revision 0 means that the key does not
      * exist.
      */
-    static Compare hasModRevision(ByteString key, long revision) {
+    public static Compare hasModRevision(ByteString key, long revision) {
         return Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.MOD)
                 .setKey(key)

@@ -25,13 +25,12 @@ public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
     /** The format assumed for a registry, commit or gateway that does not specify one. */
-    static final int FIRST = 1;
+    public static final int FIRST = 1;
 
     private static final int NEWEST = 1;
 
     private final Etcd etcd;
     private final ByteString key;
-    private final Duration stableFor;
     private final Ticker ticker;
     private volatile Written written = new Written(FIRST, 0);
 
@@ -54,14 +53,9 @@ public final class StoredFormat {
         }
     }
 
-    /**
-     * @param stableFor how long all gateways must support a format before it is used. The delay prevents a switch to a
-     *     newer format while an older gateway is still running but its membership record is briefly missing from etcd.
-     */
-    StoredFormat(Etcd etcd, EtcdKeys keys, Duration stableFor, Ticker ticker) {
+    StoredFormat(Etcd etcd, EtcdKeys keys, Ticker ticker) {
         this.etcd = etcd;
         this.key = keys.format();
-        this.stableFor = stableFor;
         this.ticker = ticker;
     }
 
@@ -113,8 +107,10 @@ public final class StoredFormat {
      * this method several times per second. Blocks while it calls etcd.
      *
      * @param readByAll the newest format that all registered gateways can read
+     * @param stableFor how long all gateways must support a format before it is used. The delay prevents a switch to a
+     *     newer format while an older gateway is still running but its membership record is briefly missing from etcd.
      */
-    void raise(int readByAll) throws EtcdException {
+    public void raise(int readByAll, Duration stableFor) throws EtcdException {
         long now = ticker.read();
         if (readByAll != agreed) {
             agreed = readByAll;

@@ -1,12 +1,13 @@
 /**
- * Stores the registry in etcd, so that several gateways can share the registry. One gateway owns each namespace. The
- * other gateways are standbys: they replicate the namespace, and one of them takes over if the owner fails.
+ * Stores the registry and the console's records in etcd, so that several gateways can share them. This package does not
+ * decide which gateway owns a namespace. It only fences each commit with the owner's token ({@code SlotClaims}).
  *
  * <pre>
- *   EtcdStore    writes this gateway's commits to etcd
- *   Slot         claims the ownership of a group of namespaces (a "slot") in etcd
- *   Replica      receives the writes of all gateways through a single etcd watch
- *   Etcd         the interface through which these classes call etcd; EtcdClient implements it over gRPC
+ *   EtcdStore        writes this gateway's commits to etcd
+ *   Replica          receives the writes of all gateways through a single etcd watch
+ *   EtcdKeys         the key layout
+ *   EtcdBackupTool   backs up, imports and adopts a registry
+ *   Etcd             the interface through which the gateway calls etcd; EtcdClient implements it over gRPC
  * </pre>
  */
 @NullMarked

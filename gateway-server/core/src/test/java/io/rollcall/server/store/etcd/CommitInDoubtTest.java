@@ -7,6 +7,8 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.AuditSink;
@@ -47,7 +49,7 @@ class CommitInDoubtTest {
 
     @BeforeEach
     void becomeOwner() throws IOException {
-        EtcdStore store = EtcdStore.open(
+        SteppedGateway gateway = new SteppedGateway(
                 connection,
                 keys.prefix(),
                 SeenRevision.of("a"),
@@ -55,9 +57,9 @@ class CommitInDoubtTest {
                 new SecureRandom(),
                 EtcdStore.TimeSource.real(() -> connection.now),
                 Runnable::run);
-        registry = new SteppedRegistry(store, AuditSink.NONE, List.of(ALPHA), List.of(), () -> connection.now);
+        registry = new SteppedRegistry(gateway.store, AuditSink.NONE, List.of(ALPHA), List.of(), () -> connection.now);
         long before = connection.etcd.revision();
-        store.tick();
+        gateway.tick();
         connection
                 .listeners
                 .get(connection.listeners.size() - 1)

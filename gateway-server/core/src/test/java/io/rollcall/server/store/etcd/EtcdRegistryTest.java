@@ -3,6 +3,8 @@ package io.rollcall.server.store.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.testing.ScriptedNamespace;
@@ -69,14 +71,15 @@ class EtcdRegistryTest {
     }
 
     private Map<NamespaceName, StoredNamespace> startGateway(Etcd client) throws IOException {
-        try (EtcdStore store = EtcdStore.open(
-                client,
-                keys.prefix(),
-                SeenRevision.in(dir, random),
-                SlotRules.of(Duration.ofSeconds(2), Duration.ofSeconds(1)),
-                random,
-                EtcdStore.TimeSource.real(System::nanoTime),
-                Runnable::run)) {
+        try (EtcdStore store = new SteppedGateway(
+                        client,
+                        keys.prefix(),
+                        SeenRevision.in(dir, random),
+                        SlotRules.of(Duration.ofSeconds(2), Duration.ofSeconds(1)),
+                        random,
+                        EtcdStore.TimeSource.real(System::nanoTime),
+                        Runnable::run)
+                .store) {
             return store.load();
         }
     }

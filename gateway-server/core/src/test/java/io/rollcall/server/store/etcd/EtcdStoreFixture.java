@@ -2,6 +2,8 @@ package io.rollcall.server.store.etcd;
 
 import static io.rollcall.server.testing.Eventually.await;
 
+import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Ownership;
@@ -40,6 +42,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
     /** This gateway's ownership of the namespace alpha, or null if this gateway is not the owner. */
     volatile @Nullable Ownership ownership;
 
+    private final SteppedGateway gateway;
     private final Set<Integer> claimedSlots = ConcurrentHashMap.newKeySet();
     private final TestTicker clock = new TestTicker();
     private final ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
@@ -48,7 +51,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
 
     EtcdStoreFixture(Etcd etcd, String prefix, Path directory) throws IOException {
         SecureRandom random = new SecureRandom();
-        store = EtcdStore.open(
+        gateway = new SteppedGateway(
                 etcd,
                 prefix,
                 SeenRevision.in(directory, random),
@@ -66,6 +69,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
                     }
                 },
                 ticks);
+        store = gateway.store;
         store.load();
         store.follow(this);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
@@ -73,7 +77,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
 
     private void tick() {
         try {
-            store.tick();
+            gateway.tick();
         } catch (IOException e) {
             System.out.println("tick: " + e.getMessage());
         }

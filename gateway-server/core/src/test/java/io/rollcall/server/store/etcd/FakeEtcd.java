@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * An in-memory model of etcd's replicated state: keys, their history and leases. The test supplies the time. Not
  * thread-safe.
  */
-final class FakeEtcd {
+public final class FakeEtcd {
     private final NavigableMap<ByteString, KeyValue> keys =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final List<Event> history = new ArrayList<>();
@@ -38,24 +38,24 @@ final class FakeEtcd {
     private record Lease(long ttl, long expiresAt) {}
 
     /** @param onPut called synchronously for each value that is put */
-    FakeEtcd(Consumer<KeyValue> onPut) {
+    public FakeEtcd(Consumer<KeyValue> onPut) {
         this.onPut = onPut;
     }
 
-    long revision() {
+    public long revision() {
         return revision;
     }
 
-    long compactedTo() {
+    public long compactedTo() {
         return compactedTo;
     }
 
-    void compactTo(long to) {
+    public void compactTo(long to) {
         compactedTo = Math.max(compactedTo, to);
     }
 
     /** Returns the events, from the given revision onward, for all keys that have the given prefix. */
-    List<Event> since(ByteString prefix, long from) {
+    public List<Event> since(ByteString prefix, long from) {
         int first = history.size();
         while (first > 0 && history.get(first - 1).getKv().getModRevision() >= from) {
             first--;
@@ -65,7 +65,7 @@ final class FakeEtcd {
                 .toList();
     }
 
-    RangeResponse range(RangeRequest request) {
+    public RangeResponse range(RangeRequest request) {
         RangeResponse.Builder response = RangeResponse.newBuilder().setHeader(header());
         if (request.getRangeEnd().isEmpty()) {
             KeyValue value = keys.get(request.getKey());
@@ -85,7 +85,7 @@ final class FakeEtcd {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    TxnResponse txn(TxnRequest request) {
+    public TxnResponse txn(TxnRequest request) {
         boolean holds = request.getCompareList().stream().allMatch(this::holds);
         List<RequestOp> operations = holds ? request.getSuccessList() : request.getFailureList();
         boolean writes = operations.stream().anyMatch(operation -> !operation.hasRequestRange());
@@ -136,16 +136,16 @@ final class FakeEtcd {
         }
     }
 
-    long grant(long ttl, long now) {
+    public long grant(long ttl, long now) {
         leases.put(++nextLease, new Lease(ttl, now + ttl));
         return nextLease;
     }
 
-    boolean keepAlive(long id, long now) {
+    public boolean keepAlive(long id, long now) {
         return leases.computeIfPresent(id, (same, lease) -> new Lease(lease.ttl(), now + lease.ttl())) != null;
     }
 
-    void revoke(long id) {
+    public void revoke(long id) {
         if (leases.remove(id) != null) {
             List<ByteString> attached = keys.values().stream()
                     .filter(value -> value.getLease() == id)
@@ -159,7 +159,7 @@ final class FakeEtcd {
     }
 
     /** Revokes the expired leases. Optionally also revokes a lease that has not expired, to simulate an etcd bug. */
-    void expire(long now, boolean expireOneEarly) {
+    public void expire(long now, boolean expireOneEarly) {
         List<Long> expired = new ArrayList<>();
         for (Iterator<Map.Entry<Long, Lease>> all = leases.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Long, Lease> lease = all.next();

@@ -13,13 +13,13 @@ import java.util.List;
  * A fault-free connection to a {@link FakeEtcd}. Nothing happens automatically: the test must advance the clock and
  * deliver watch events to the listeners.
  */
-class ReliableEtcd implements Etcd {
-    final FakeEtcd etcd = new FakeEtcd(value -> {});
+public class ReliableEtcd implements Etcd {
+    public final FakeEtcd etcd = new FakeEtcd(value -> {});
     final List<Listener> listeners = new ArrayList<>();
     final List<Long> compactions = new ArrayList<>();
-    long now;
+    public long now;
 
-    void advance(Duration time) {
+    public void advance(Duration time) {
         now += time.toNanos();
         etcd.expire(now, false);
     }

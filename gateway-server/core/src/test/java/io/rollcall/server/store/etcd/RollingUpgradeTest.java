@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceState;
@@ -26,12 +28,12 @@ class RollingUpgradeTest {
 
     private final ReliableEtcd etcd = new ReliableEtcd();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
-    private final StoredFormat format = new StoredFormat(etcd, keys, STABLE_FOR, () -> etcd.now);
+    private final StoredFormat format = new StoredFormat(etcd, keys, () -> etcd.now);
 
     private int formatAfterAllSupport(int readByAll, Duration time) throws IOException {
-        format.raise(readByAll);
+        format.raise(readByAll, STABLE_FOR);
         etcd.advance(time);
-        format.raise(readByAll);
+        format.raise(readByAll, STABLE_FOR);
         etcd.range(Requests.get(keys.format())).getKvsList().forEach(format::apply);
         return format.written();
     }
@@ -48,8 +50,8 @@ class RollingUpgradeTest {
         assertThat(formatAfterAllSupport(3, STABLE_FOR)).isEqualTo(3);
     }
 
-    private EtcdStore open() throws IOException {
-        return EtcdStore.open(
+    private SteppedGateway open() throws IOException {
+        return new SteppedGateway(
                 etcd,
                 keys.prefix(),
                 SeenRevision.of("a"),
@@ -61,7 +63,7 @@ class RollingUpgradeTest {
 
     @Test
     void anEarlierVersion_neitherStarts_norMakesABackup() throws IOException {
-        open().close();
+        open().store.close();
         int next = formatAfterAllSupport(StoredFormat.newest() + 1, STABLE_FOR);
         assertThatThrownBy(this::open)
                 .hasMessageContaining("has format " + next)
@@ -72,10 +74,10 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEarlierVersionThatMissedTheUpgrade_stopsParticipating(boolean isCompacted) throws IOException {
-        EtcdStore store = open();
-        new SteppedRegistry(store, AuditSink.NONE, List.of(), List.of(), () -> etcd.now);
-        store.tick();
-        assertThat(store.isConnected()).isTrue();
+        SteppedGateway gateway = open();
+        new SteppedRegistry(gateway.store, AuditSink.NONE, List.of(), List.of(), () -> etcd.now);
+        gateway.tick();
+        assertThat(gateway.loop.isIsolated()).isFalse();
 
         formatAfterAllSupport(StoredFormat.newest() + 1, STABLE_FOR);
         Etcd.Listener replica = etcd.listeners.get(0);
@@ -84,8 +86,8 @@ class RollingUpgradeTest {
         } else {
             replica.changed(etcd.etcd.since(keys.format(), 1));
         }
-        assertThat(store.isOutdated()).isTrue();
-        assertThat(store.isConnected()).isFalse();
+        assertThat(gateway.store.isOutdated()).isTrue();
+        assertThat(gateway.loop.isIsolated()).isTrue();
     }
 
     @Test

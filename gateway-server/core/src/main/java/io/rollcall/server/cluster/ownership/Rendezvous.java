@@ -1,4 +1,4 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

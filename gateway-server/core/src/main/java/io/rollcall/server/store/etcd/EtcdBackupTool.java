@@ -1,4 +1,4 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.store.etcd;
 
 import io.rollcall.server.config.Arguments;
 import io.rollcall.server.config.ConfigException;
@@ -8,8 +8,6 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.system.UserPath;
 import io.rollcall.server.ops.watchdog.Program;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.etcd.EtcdClient;
-import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.sqlite.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +67,7 @@ public final class EtcdBackupTool {
                     task.errorPrefix + "store is " + config.get(Setting.STORE) + " (expected: etcd)", BAD_ARGUMENTS);
         }
         SecureRandom random = new SecureRandom();
-        try (EtcdClient etcd = new EtcdClient(ClusterCoordinator.address(config))) {
+        try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
             EtcdRegistry registry = new EtcdRegistry(etcd, config.get(Setting.ETCD_PREFIX));
             switch (task) {
                 case BACKUP -> {

@@ -1,8 +1,12 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.etcd.Requests;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,18 +1,28 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
+import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.membership.PartialPartition;
+import io.rollcall.server.cluster.ownership.Slot.Update;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Ownership;
-import io.rollcall.server.store.etcd.Slot.Update;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.KeyListener;
+import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.server.store.etcd.SlotClaims;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: {@link #tick} must be called from one thread, and {@link #changed} from the watch thread. The other
  * methods may be called from any thread.
  */
-final class Slots {
+public final class Slots implements SlotClaims, KeyListener {
     private static final Logger log = LoggerFactory.getLogger(Slots.class);
 
     /** The maximum number of slot updates per etcd transaction. By default, etcd allows 128 operations in one. */
@@ -61,9 +72,9 @@ final class Slots {
     private final PartialPartition partition;
     private final Ticker ticker;
     private final Executor background;
-    private final Listener listener;
     private final List<Slot> slots;
 
+    private volatile @Nullable Listener listener;
     private volatile boolean isLeaving;
     private volatile boolean isClosed;
     /**
@@ -76,42 +87,27 @@ final class Slots {
     private int loggedCount;
     private long loggedAt;
 
-    /** Receives a callback when this gateway is promoted to owner of a slot or demoted to standby. */
-    interface Listener {
-        void promoted(int slot, Ownership ownership);
-
-        /**
-         * @return a future that completes once this gateway can no longer start a commit for any of the slot's
-         *     namespaces
-         */
-        CompletableFuture<Void> demoted(int slot);
-    }
-
     /**
-     * @param gateway this gateway's id
      * @param background an executor whose tasks may block on etcd
      */
-    Slots(
+    public Slots(
             SlotRules rules,
             Etcd etcd,
             EtcdKeys keys,
-            String gateway,
             GatewayLease lease,
             Membership gateways,
             Ticker ticker,
-            Executor background,
-            Listener listener) {
+            Executor background) {
         this.etcd = etcd;
         this.keys = keys;
-        this.gateway = gateway;
+        this.gateway = gateways.self();
         this.lease = lease;
         this.rules = rules;
         this.gateways = gateways;
-        this.assignment = new SlotAssignment(rules, gateway, gateways);
+        this.assignment = new SlotAssignment(rules, gateways);
         this.partition = new PartialPartition(gateway);
         this.ticker = ticker;
         this.background = background;
-        this.listener = listener;
         this.nextRebalanceAt = ticker.read();
         this.slots = IntStream.range(0, rules.slots())
                 .mapToObj(slot -> new Slot(etcd, keys.slot(slot), gateway, lease, rules, background))
@@ -119,14 +115,14 @@ final class Slots {
     }
 
     /**
-     * Releases the slots that an earlier process of this gateway still holds. Call this method at startup, when no
-     * other process can be using the gateway's id.
+     * Releases the slots that an earlier process of this gateway still holds. Call this method at startup, before
+     * the store is loaded, and only when no other process can be using the gateway's id.
      *
      * <p>The slots are not marked as cleanly released, so their next owners add the maximum extra time
      * ({@link Ownership#credit}) to node leases. This is necessary because the earlier process may have taken a slot
      * over from another gateway just before exiting. That other gateway may still be acknowledging heartbeats.
      */
-    static void releaseStaleClaims(Etcd etcd, EtcdKeys keys, String gateway) throws EtcdException {
+    public void releaseStaleClaims() throws EtcdException {
         List<Long> leases = etcd.range(Requests.all(keys.slots()).build()).getKvsList().stream()
                 .filter(value -> value.getValue().toStringUtf8().equals(gateway))
                 .map(KeyValue::getLease)
@@ -137,23 +133,27 @@ final class Slots {
         }
     }
 
-    /** Returns the number of the slot to which a namespace belongs. A namespace always maps to the same slot. */
-    int of(NamespaceName namespace) {
+    @Override
+    public int slotOf(NamespaceName namespace) {
         CRC32C hash = new CRC32C();
         hash.update(namespace.value().getBytes(StandardCharsets.UTF_8));
         return (int) (hash.getValue() % slots.size());
     }
 
-    /** Initializes the slots from a snapshot of the watched keys, taken just before the etcd watch starts. */
-    void initialize(List<KeyValue> watched) {
-        Map<Integer, KeyValue> claims = claims(watched);
-        long now = ticker.read();
-        IntStream.range(0, slots.size()).forEach(slot -> slots.get(slot).reset(claims.get(slot), now));
+    @Override
+    public void follow(Listener newListener) {
+        listener = newListener;
     }
 
-    /** Updates the slots from a new snapshot, after the watch has missed events. */
-    void resync(List<KeyValue> watched, long revision) {
-        Map<Integer, KeyValue> claims = claims(watched);
+    private Listener listener() {
+        return Objects.requireNonNull(listener, "follow() must be called first");
+    }
+
+    @Override
+    public void reset(List<KeyValue> watched, long revision) {
+        Map<Integer, KeyValue> claims = watched.stream()
+                .filter(value -> value.getKey().startsWith(keys.slots()))
+                .collect(Collectors.toMap(value -> keys.slotNumber(value.getKey()), value -> value));
         for (int slot = 0; slot < slots.size(); slot++) {
             KeyValue claim = claims.get(slot);
             changed(
@@ -167,20 +167,12 @@ final class Slots {
         }
     }
 
-    private Map<Integer, KeyValue> claims(List<KeyValue> watched) {
-        Map<Integer, KeyValue> claims = new HashMap<>();
-        watched.stream()
-                .filter(value -> Requests.hasPrefix(keys.slots(), value.getKey()))
-                .forEach(value -> claims.put(keys.slotNumber(value.getKey()), value));
-        return claims;
-    }
-
-    /**
-     * Applies a watch event for a slot's key. The caller must already have applied all commits that precede the event
-     * in etcd's history.
-     */
-    void changed(Event event) {
-        changed(keys.slotNumber(event.getKv().getKey()), event);
+    @Override
+    public void changed(Event event) {
+        ByteString key = event.getKv().getKey();
+        if (key.startsWith(keys.slots())) {
+            changed(keys.slotNumber(key), event);
+        }
     }
 
     /**
@@ -191,9 +183,9 @@ final class Slots {
         if (!isClosed) {
             Slot.Transition transition = slots.get(slot).changed(event, ticker.read());
             if (transition.ended().isPresent()) {
-                var unused = listener.demoted(slot);
+                var unused = listener().demoted(slot);
             }
-            transition.gained().ifPresent(gained -> listener.promoted(slot, gained));
+            transition.gained().ifPresent(gained -> listener().promoted(slot, gained));
         }
     }
 
@@ -221,16 +213,13 @@ final class Slots {
         return !isLeaving && !hasSteppedDown();
     }
 
-    boolean hasSteppedDown() {
+    /** Returns whether this gateway has temporarily released all slots because it cannot reach other gateways. */
+    public boolean hasSteppedDown() {
         return partition.hasSteppedDown();
     }
 
-    /**
-     * Gives up a slot. This method is called when a commit has failed because another gateway claimed the slot or
-     * committed to one of the slot's namespaces. This gateway stops acting as the owner immediately, without waiting
-     * for the etcd watch to report the other gateway's write.
-     */
-    void lose(int slot) {
+    @Override
+    public void lose(int slot) {
         var unused = handOver(List.of(slot));
     }
 
@@ -256,7 +245,7 @@ final class Slots {
     private void rebalance() {
         long now = ticker.read();
         if (handedOver >= 0) {
-            String newOwner = owner(handedOver);
+            String newOwner = slots.get(handedOver).owner();
             if (newOwner.isEmpty()) {
                 return;
             }
@@ -287,8 +276,8 @@ final class Slots {
         return handOver(all());
     }
 
-    /** Permanently stops acting as the owner of any slot, without writing to etcd. */
-    void abandon() {
+    @Override
+    public void abandon() {
         isClosed = true;
         all().forEach(this::demoteSlot);
     }
@@ -317,7 +306,7 @@ final class Slots {
     private synchronized Optional<CompletableFuture<Void>> demoteSlot(int number) {
         Slot slot = slots.get(number);
         return slot.demote()
-                .map(ended -> listener.demoted(number).thenRun(() -> slot.scheduleRelease(ended, ticker.read())));
+                .map(ended -> listener().demoted(number).thenRun(() -> slot.scheduleRelease(ended, ticker.read())));
     }
 
     private void tryRelease() {
@@ -374,33 +363,38 @@ final class Slots {
         }
     }
 
-    /**
-     * Returns the fencing token for commits to the slot's namespaces, or 0 if this gateway does not own the slot. The
-     * token is the etcd revision at which this gateway claimed the slot.
-     */
-    long token(int slot) {
+    @Override
+    public long token(int slot) {
         return slots.get(slot).token();
     }
 
-    /** Returns the id of a slot's owner, or an empty string if the slot is vacant. */
-    String owner(int slot) {
-        return slots.get(slot).owner();
+    /** Returns the id of the gateway that owns a namespace, or an empty string if the namespace has no owner. */
+    public String owner(NamespaceName namespace) {
+        return slots.get(slotOf(namespace)).owner();
     }
 
     /** Returns the ids of all gateways that own at least one slot. */
-    Set<String> owners() {
+    public Set<String> owners() {
         return slots.stream().map(Slot::owner).filter(owner -> !owner.isEmpty()).collect(Collectors.toSet());
     }
 
-    /** Releases the remaining slots and revokes the lease. Call this method only after all commits have stopped. */
-    void close() throws EtcdException {
+    /** Releases the remaining slots and revokes the lease. */
+    @Override
+    public void close() {
         if (isClosed) {
             return;
         }
         isClosed = true;
         long now = ticker.read();
         slots.forEach(slot -> slot.demote().ifPresent(ended -> slot.scheduleRelease(ended, now)));
-        release();
-        lease.revoke();
+        try {
+            release();
+            lease.revoke();
+        } catch (EtcdException e) {
+            log.warn(
+                    "could not release this gateway's slots; other gateways will take them over"
+                            + " when this gateway's etcd lease expires",
+                    e);
+        }
     }
 }

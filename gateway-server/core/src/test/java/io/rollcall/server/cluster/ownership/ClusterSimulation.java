@@ -1,4 +1,4 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
@@ -15,6 +15,7 @@ import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.cluster.forward.AwaitOwnerInterceptor;
 import io.rollcall.server.cluster.forward.ForwardedHeartbeatService;
 import io.rollcall.server.cluster.forward.HeldCall;
+import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
@@ -33,7 +34,6 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
@@ -41,11 +41,16 @@ import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.SteppedRegistry;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.FakeEtcd;
+import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.testing.ManualCall;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -293,17 +298,18 @@ final class ClusterSimulation {
 
     /** Called for each value that is written to etcd. If the value is a commit, checks and records its changes. */
     private void onWrite(KeyValue value) {
-        if (keys.commitNamespace(value.getKey()).isEmpty()) {
-            return;
-        }
         try {
-            Commit commit = Commit.read(ALPHA, value.getValue());
+            StoreInternals.DecodedCommit commit =
+                    StoreInternals.decode(keys, value).orElse(null);
+            if (commit == null) {
+                return;
+            }
             String by = branches.getOrDefault(commit.branch(), "nobody");
             long expected = truth.isEmpty() ? 1 : truth.lastKey() + 1;
             require(
                     commit.firstRevision() == expected,
                     "B: revision " + commit.firstRevision() + " was written, but " + expected + " was expected");
-            for (LogEntry entry : commit.entries(NodeMap.empty())) {
+            for (LogEntry entry : commit.entries()) {
                 truth.put(entry.revision(), new Committed(entry, by));
                 elections.committed(entry.change());
                 entry.change().ended().ifPresent(end -> end(entry.change(), end));
@@ -361,7 +367,7 @@ final class ClusterSimulation {
         private final class Process implements AuditSink, RegistryListener {
             private final Connection connection = new Connection(Gateway.this);
             private final Leases leases = new Leases(Gateway.this);
-            private final EtcdStore store;
+            private final SteppedGateway cluster;
             private final SteppedRegistry registry;
             private final ManualSweeper sweeper;
             private final ManualNoOwnerRetry retryPolicy = new ManualNoOwnerRetry(NO_OWNER_TIMEOUT, Gateway.this);
@@ -378,15 +384,18 @@ final class ClusterSimulation {
             private List<HeartbeatAgesReply> digestsInFlight = List.of();
 
             Process() throws IOException {
-                store = EtcdStore.open(
+                cluster = new SteppedGateway(
                         connection,
                         keys.prefix(),
-                        SeenRevision.of(id),
+                        StoreInternals.newGateway(id),
                         RULES,
                         new SeededRandom(random.nextLong()),
                         Gateway.this,
                         Runnable::run);
-                registry = new SteppedRegistry(store, this, List.of(ALPHA), List.of(leases, this), Gateway.this);
+                cluster.publisher.advertise(id, id);
+                cluster.publisher.advertisePeerPort(new HostPort(id, 1), id);
+                registry =
+                        new SteppedRegistry(cluster.store, this, List.of(ALPHA), List.of(leases, this), Gateway.this);
                 exposedRevision = registry.registry().of(ALPHA).state().revision();
                 sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this);
             }
@@ -428,7 +437,7 @@ final class ClusterSimulation {
                 if (registry.registry().of(ALPHA).isOwner()) {
                     return Optional.of(this);
                 }
-                String ownerId = store.owner(ALPHA);
+                String ownerId = cluster.slots.owner(ALPHA);
                 return Arrays.stream(gateways)
                         .filter(gateway -> gateway.id.equals(ownerId) && gateway.isReachable() && !gateway.isBusy)
                         .map(gateway -> gateway.process)
@@ -535,13 +544,14 @@ final class ClusterSimulation {
                 if (!isLeaving && chance(0.8)) {
                     logEvent(this + " releases its slots");
                     isLeaving = true;
-                    var unused = running.store.leave();
+                    running.cluster.publisher.reportLeaving();
+                    var unused = running.cluster.slots.leave();
                     return;
                 }
                 logEvent(this + " shuts down");
                 isBusy = true;
                 try {
-                    running.store.close();
+                    running.cluster.store.close();
                     end(running);
                 } catch (Killed e) {
                     logEvent(this + " is killed during shutdown");
@@ -578,22 +588,8 @@ final class ClusterSimulation {
                 }
                 Process running = process;
                 running.connection.deliver();
-                running.store.tick();
-                running.store.publish(new Membership.Gateway(
-                        id,
-                        id,
-                        id,
-                        new HostPort(id, 1),
-                        id,
-                        "1",
-                        StoredFormat.FIRST,
-                        Instant.EPOCH,
-                        null,
-                        reachability(),
-                        running.store.hasSteppedDown(),
-                        isLeaving,
-                        0,
-                        Instant.EPOCH));
+                running.cluster.publisher.reportReachability(reachability());
+                running.cluster.tick();
                 running.registry.turn();
                 running.retryPolicy.runDueRetries();
                 if (running == process && chance(0.1)) {

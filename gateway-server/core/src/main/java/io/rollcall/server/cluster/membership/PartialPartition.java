@@ -1,6 +1,5 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.membership;
 
-import io.rollcall.server.store.etcd.Membership.Gateway;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +16,7 @@ import java.util.Optional;
  *
  * <p>Threading: {@link #update} must be called from one thread. The other methods may be called from any thread.
  */
-final class PartialPartition {
+public final class PartialPartition {
     /**
      * How long this gateway delays stepping down after the algorithm has chosen it. The choice must stay the same
      * throughout the delay. Different gateways report the same network fault up to three seconds apart, and acting on
@@ -31,7 +30,7 @@ final class PartialPartition {
     private volatile boolean hasSteppedDown;
 
     /** @param self this gateway's id */
-    PartialPartition(String self) {
+    public PartialPartition(String self) {
         this.self = self;
     }
 
@@ -42,7 +41,7 @@ final class PartialPartition {
      *
      * @param now the monotonic time in nanoseconds
      */
-    void update(List<Gateway> running, long now) {
+    public void update(List<Member> running, long now) {
         boolean isChosen = isChosen(running);
         if (!wasChosen) {
             chosenSince = now;
@@ -51,14 +50,14 @@ final class PartialPartition {
         hasSteppedDown = isChosen && now - chosenSince >= STABLE_AFTER.toNanos();
     }
 
-    boolean hasSteppedDown() {
+    public boolean hasSteppedDown() {
         return hasSteppedDown;
     }
 
-    private boolean isChosen(List<Gateway> running) {
-        List<Gateway> remaining = new ArrayList<>(running);
-        remaining.removeIf(Gateway::isLeaving);
-        for (Optional<Gateway> next = next(remaining); next.isPresent(); next = next(remaining)) {
+    private boolean isChosen(List<Member> running) {
+        List<Member> remaining = new ArrayList<>(running);
+        remaining.removeIf(Member::isLeaving);
+        for (Optional<Member> next = next(remaining); next.isPresent(); next = next(remaining)) {
             if (next.get().id().equals(self)) {
                 return true;
             }
@@ -72,28 +71,28 @@ final class PartialPartition {
      * gateways are equally good candidates, a gateway that has already stepped down is preferred, so that namespaces do
      * not change owners needlessly.
      */
-    private static Optional<Gateway> next(List<Gateway> remaining) {
+    private static Optional<Member> next(List<Member> remaining) {
         return remaining.stream()
                 .filter(gateway -> brokenLinks(gateway, remaining) > 0)
-                .max(Comparator.comparing((Gateway gateway) -> isRevoked(gateway, remaining))
+                .max(Comparator.comparing((Member gateway) -> isRevoked(gateway, remaining))
                         .thenComparingLong(gateway -> brokenLinks(gateway, remaining))
-                        .thenComparing(Gateway::hasSteppedDown)
-                        .thenComparing(Gateway::since)
-                        .thenComparing(Gateway::id));
+                        .thenComparing(Member::hasSteppedDown)
+                        .thenComparing(Member::since)
+                        .thenComparing(Member::id));
     }
 
-    private static long brokenLinks(Gateway gateway, List<Gateway> among) {
+    private static long brokenLinks(Member gateway, List<Member> among) {
         return among.stream()
                 .filter(other -> !other.id().equals(gateway.id()))
                 .filter(other -> cannotReach(gateway, other) || cannotReach(other, gateway))
                 .count();
     }
 
-    private static boolean cannotReach(Gateway from, Gateway to) {
+    private static boolean cannotReach(Member from, Member to) {
         return from.reachability().isBroken(String.valueOf(to.peers()));
     }
 
-    private static boolean isRevoked(Gateway gateway, List<Gateway> among) {
+    private static boolean isRevoked(Member gateway, List<Member> among) {
         return among.stream()
                 .anyMatch(other -> other.reachability().revoked().contains(String.valueOf(gateway.peers())));
     }

@@ -1,13 +1,24 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.etcd.Event;
+import io.rollcall.etcd.KeyValue;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.cluster.membership.MemberPublisher;
+import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.ReliableEtcd;
+import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.server.store.etcd.SlotClaims;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -40,71 +51,54 @@ class SlotsTest {
      * The part of a gateway that acquires slots and publishes the gateway's membership record. This class does work
      * only when the test calls it.
      */
-    private final class Gateway implements Slots.Listener {
-        private final String id;
-        private final String peers;
+    private final class Gateway implements SlotClaims.Listener {
         private final Membership membership;
-        private final GatewayLease lease = new GatewayLease(etcd, RULES, () -> etcd.now);
+        private final GatewayLease lease = new GatewayLease(etcd, RULES.ttl(), RULES.maxAckWindow(), () -> etcd.now);
         private final Slots slots;
         private final Map<Integer, Ownership> owned = new TreeMap<>();
-        private Reachability reachability = Reachability.FULL;
-        private boolean isLeaving;
+        private final MemberPublisher publisher;
         private long next;
 
         /** @param peers the address of the gateway's peer port, or null if the gateway has no peer port */
         Gateway(String id, String peers) throws IOException {
-            this.id = id;
-            this.peers = peers;
             membership = new Membership(keys, id, () -> etcd.now);
-            slots = new Slots(RULES, etcd, keys, id, lease, membership, () -> etcd.now, Runnable::run, this);
-            Slots.releaseStaleClaims(etcd, keys, id);
-            Snapshot snapshot = Snapshot.read(etcd, keys);
-            membership.reset(snapshot.watched());
-            slots.initialize(snapshot.watched());
-            next = snapshot.revision() + 1;
+            publisher = new MemberPublisher(
+                    etcd, keys, id, lease, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), () -> etcd.now);
+            publisher.advertise(id, id);
+            if (peers != null) {
+                publisher.advertisePeerPort(HostPort.parse(peers, 0), peers);
+            }
+            slots = new Slots(RULES, etcd, keys, lease, membership, () -> etcd.now, Runnable::run);
+            slots.releaseStaleClaims();
+            slots.follow(this);
+            List<KeyValue> watched =
+                    etcd.range(Requests.all(keys.watched()).build()).getKvsList();
+            membership.reset(watched, etcd.etcd.revision());
+            slots.reset(watched, etcd.etcd.revision());
+            next = etcd.etcd.revision() + 1;
             running.add(this);
         }
 
         void step() throws IOException {
             slots.tick();
-            membership.publish(
-                    etcd,
-                    new Membership.Gateway(
-                            id,
-                            "",
-                            "",
-                            peers == null ? null : HostPort.parse(peers, 0),
-                            peers,
-                            "1",
-                            StoredFormat.FIRST,
-                            Instant.EPOCH,
-                            null,
-                            reachability,
-                            slots.hasSteppedDown(),
-                            isLeaving,
-                            0,
-                            Instant.EPOCH),
-                    lease.current().id());
+            publisher.publish(slots.hasSteppedDown(), next - 1);
             deliverEvents();
         }
 
         void deliverEvents() {
             for (Event event : etcd.etcd.since(keys.watched(), next)) {
                 next = event.getKv().getModRevision() + 1;
-                if (Requests.hasPrefix(keys.slots(), event.getKv().getKey())) {
-                    slots.changed(event);
-                } else {
-                    membership.changed(event);
-                }
+                membership.changed(event);
+                slots.changed(event);
             }
         }
 
         void leave() {
-            isLeaving = true;
+            publisher.reportLeaving();
             assertThat(slots.leave()).isCompleted();
         }
 
-        void close() throws IOException {
+        void close() {
             running.remove(this);
             slots.close();
         }
@@ -232,13 +226,13 @@ class SlotsTest {
         Gateway first = new Gateway("a", "a:1");
         Gateway second = new Gateway("b", "b:1");
         advance(Duration.ofSeconds(30));
-        first.reachability = new Reachability(Set.of("b:1"), Set.of());
+        first.publisher.reportReachability(new Reachability(Set.of("b:1"), Set.of()));
         advance(Duration.ofSeconds(6));
         assertThat(first.owned).hasSize(RULES.slots());
 
         Map<Integer, Ownership> taken = Map.copyOf(first.owned);
         advance(Duration.ofSeconds(30));
-        first.reachability = Reachability.FULL;
+        first.publisher.reportReachability(Reachability.FULL);
         advance(Duration.ofSeconds(11));
         assertThat(first.owned).isEqualTo(taken);
         advance(Duration.ofSeconds(10));

@@ -1,9 +1,9 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.server.store.etcd.Membership.Gateway;
+import io.rollcall.server.store.etcd.StoredFormat;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -47,8 +47,8 @@ class PartialPartitionTest {
             a gateway cannot reach itself,         a,    a>a,             ''
             """)
     void gatewaysStepDown_untilTheOthersReachEachOther(String name, String ids, String reports, String expected) {
-        List<Gateway> running = gateways(ids, reports);
-        Stream<String> down = running.stream().map(Gateway::id).filter(id -> {
+        List<Member> running = gateways(ids, reports);
+        Stream<String> down = running.stream().map(Member::id).filter(id -> {
             PartialPartition partition = new PartialPartition(id);
             partition.update(running, 0);
             return isDownAt(5, partition, running);
@@ -59,8 +59,8 @@ class PartialPartitionTest {
     @Test
     void aGateway_stepsDownAfterFiveConsecutiveSeconds_andReturnsImmediately() {
         PartialPartition partition = new PartialPartition("b");
-        List<Gateway> split = gateways("ab", "a>b");
-        List<Gateway> healed = gateways("ab", "");
+        List<Member> split = gateways("ab", "a>b");
+        List<Member> healed = gateways("ab", "");
         assertThat(isDownAt(10, partition, split)).isFalse();
         assertThat(isDownAt(13, partition, healed)).isFalse();
         assertThat(isDownAt(14, partition, split)).isFalse();
@@ -69,15 +69,15 @@ class PartialPartitionTest {
         assertThat(isDownAt(19, partition, healed)).isFalse();
     }
 
-    private static boolean isDownAt(int second, PartialPartition partition, List<Gateway> running) {
+    private static boolean isDownAt(int second, PartialPartition partition, List<Member> running) {
         partition.update(running, TimeUnit.SECONDS.toNanos(second));
         return partition.hasSteppedDown();
     }
 
-    private static List<Gateway> gateways(String ids, String reports) {
+    private static List<Member> gateways(String ids, String reports) {
         return ids.chars()
                 .mapToObj(Character::toString)
-                .map(id -> new Gateway(
+                .map(id -> new Member(
                         id,
                         "",
                         "",

@@ -1,4 +1,4 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import java.time.Duration;
 
@@ -23,7 +23,7 @@ public record SlotRules(int slots, Duration ttl, Duration grace, Duration rebala
     }
 
     /** Returns how long a gateway may keep acknowledging nodes' heartbeats after it last renewed its etcd lease. */
-    Duration maxAckWindow() {
+    public Duration maxAckWindow() {
         return ttl.plus(grace);
     }
 }

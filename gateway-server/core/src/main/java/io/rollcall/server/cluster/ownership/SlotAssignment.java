@@ -1,5 +1,6 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
+import io.rollcall.server.cluster.membership.Membership;
 import java.time.Duration;
 import java.util.List;
 
@@ -18,13 +19,11 @@ final class SlotAssignment {
     private static final Duration DELAY_PER_RANK = Duration.ofMillis(300);
 
     private final SlotRules rules;
-    private final String self;
     private final Membership gateways;
     private Rendezvous cached;
 
-    SlotAssignment(SlotRules rules, String self, Membership gateways) {
+    SlotAssignment(SlotRules rules, Membership gateways) {
         this.rules = rules;
-        this.self = self;
         this.gateways = gateways;
         this.cached = new Rendezvous(rules.slots(), List.of());
     }
@@ -34,7 +33,7 @@ final class SlotAssignment {
         List<String> running = gateways.candidates(Duration.ZERO);
         int rank = rendezvousFor(running)
                 .order(gateways.allHavePeerPorts() ? slot : 0)
-                .indexOf(self);
+                .indexOf(gateways.self());
         // The rank is negative if this gateway is not yet eligible to own slots. In that case, the gateway waits as if
         // it ranked below all eligible gateways.
         return DELAY_PER_RANK.multipliedBy(rank < 0 ? running.size() : rank);
@@ -45,7 +44,7 @@ final class SlotAssignment {
         return gateways.allHavePeerPorts()
                 && rendezvousFor(gateways.candidates(rules.rebalanceDelay()))
                                 .order(slot)
-                                .indexOf(self)
+                                .indexOf(gateways.self())
                         > 0;
     }
 

@@ -1,27 +1,31 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.membership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdException;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The etcd lease to which this gateway's keys are attached. One key lists the gateway as running, and the others mark
- * the gateway as the owner of slots (groups of namespaces; see {@link Slots}). The lease is kept alive while the
- * gateway runs, and is replaced if it expires or is revoked.
+ * the gateway as the owner of slots (groups of namespaces). The lease is kept alive while the gateway runs, and
+ * is replaced if it expires or is revoked.
  *
  * <p>Threading: {@link #tick} must be called from one thread. The other methods may be called from any thread.
  */
-final class GatewayLease {
+public final class GatewayLease {
     private static final Logger log = LoggerFactory.getLogger(GatewayLease.class);
 
     private final Etcd etcd;
-    private final SlotRules rules;
+    private final Duration ttl;
+    private final long maxAckWindowNanos;
     private final Ticker ticker;
     private volatile Granted current;
     private long lastRequestAt;
 
     /** A single lease that etcd has granted to this gateway. Thread-safe. */
-    final class Granted {
+    public final class Granted {
         private final long id;
         /**
          * The send time of the most recent keepalive that etcd acknowledged. etcd restarts the TTL slightly later, when
@@ -35,7 +39,7 @@ final class GatewayLease {
         }
 
         /** Returns the etcd lease id, or 0 if there is no lease. */
-        long id() {
+        public long id() {
             return id;
         }
 
@@ -43,14 +47,19 @@ final class GatewayLease {
          * Returns whether this gateway may still acknowledge nodes' heartbeats at the time {@code now}. It may do so
          * only if this etcd lease was renewed recently enough.
          */
-        boolean covers(long now) {
-            return id != 0 && now - renewedAt < rules.maxAckWindow().toNanos();
+        public boolean covers(long now) {
+            return id != 0 && now - renewedAt < maxAckWindowNanos;
         }
     }
 
-    GatewayLease(Etcd etcd, SlotRules rules, Ticker ticker) {
+    /**
+     * @param ttl the TTL of the lease; a whole number of seconds
+     * @param maxAckWindow how long this gateway may keep acknowledging nodes' heartbeats after a renewal of the lease
+     */
+    public GatewayLease(Etcd etcd, Duration ttl, Duration maxAckWindow, Ticker ticker) {
         this.etcd = etcd;
-        this.rules = rules;
+        this.ttl = ttl;
+        this.maxAckWindowNanos = maxAckWindow.toNanos();
         this.ticker = ticker;
         this.current = none();
     }
@@ -59,8 +68,13 @@ final class GatewayLease {
         return new Granted(0, ticker.read());
     }
 
-    Granted current() {
+    public Granted current() {
         return current;
+    }
+
+    /** Returns whether etcd has acknowledged a keepalive recently (within the lease TTL plus the grace period). */
+    public boolean isRenewed() {
+        return current.covers(ticker.read());
     }
 
     /**
@@ -68,12 +82,12 @@ final class GatewayLease {
      *
      * @return false if the lease has expired or was revoked, which deleted all of its keys
      */
-    boolean tick() throws EtcdException {
+    public boolean tick() throws EtcdException {
         long sent = ticker.read();
         Granted lease = current;
         if (lease.id() == 0) {
-            current = new Granted(etcd.grant(rules.ttl().toSeconds()), sent);
-        } else if (sent - lastRequestAt < rules.ttl().toNanos() / 3) {
+            current = new Granted(etcd.grant(ttl.toSeconds()), sent);
+        } else if (sent - lastRequestAt < ttl.toNanos() / 3) {
             return true;
         } else if (etcd.keepAlive(lease.id()) > 0) {
             lease.renewedAt = sent;
@@ -87,7 +101,7 @@ final class GatewayLease {
     }
 
     /** Revokes the lease, which deletes all of its keys. */
-    void revoke() throws EtcdException {
+    public void revoke() throws EtcdException {
         long last = current.id();
         current = none();
         if (last != 0) {

@@ -1,4 +1,4 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.membership;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Set;

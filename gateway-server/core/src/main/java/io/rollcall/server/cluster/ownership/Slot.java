@@ -1,10 +1,13 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Compare;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
+import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.Requests;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -90,7 +93,7 @@ final class Slot {
      *
      * @param value the key's value, or null if the key does not exist
      */
-    synchronized void reset(@Nullable KeyValue value, long now) {
+    private void reset(@Nullable KeyValue value, long now) {
         isReleased = value != null && value.getValue().equals(RELEASED);
         claim = isReleased ? null : value;
         modRevision = value == null ? 0 : value.getModRevision();
@@ -113,7 +116,7 @@ final class Slot {
         reset(event.getType() == Event.EventType.PUT ? value : null, now);
         Optional<SlotOwnership> ended = demote();
         GatewayLease.Granted own = lease.current();
-        if (claim != null && claim.getLease() == own.id()) {
+        if (claim != null && own.id() != 0 && claim.getLease() == own.id()) {
             ownership = new SlotOwnership(etcd, key, modRevision, now, credit, own, background);
         }
         return new Transition(ended, Optional.ofNullable(ownership));

@@ -1,9 +1,15 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.Row;
+import io.rollcall.server.store.etcd.ChecksummedValue;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.ReliableEtcd;
+import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.server.store.etcd.StoredFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,30 +31,29 @@ class MembershipTest {
     }
 
     private void publish(String id, int format, Map<String, String> settings, boolean isLeaving) throws IOException {
-        new Membership(keys, id, () -> etcd.now)
-                .publish(
-                        etcd,
-                        new Membership.Gateway(
-                                id,
-                                "",
-                                "",
-                                new HostPort(id, 1),
-                                id,
-                                "1",
-                                format,
-                                Instant.EPOCH,
-                                settings,
-                                Reachability.FULL,
-                                false,
-                                isLeaving,
-                                0,
-                                Instant.EPOCH),
-                        etcd.grant(60));
+        Member member = new Member(
+                id,
+                "",
+                "",
+                new HostPort(id, 1),
+                id,
+                "1",
+                format,
+                Instant.EPOCH,
+                settings,
+                Reachability.FULL,
+                false,
+                isLeaving,
+                0,
+                Instant.EPOCH);
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.gateway(id), member.write(), etcd.grant(60)))
+                .build());
         refresh();
     }
 
     private void refresh() throws IOException {
-        gateways.reset(etcd.range(Requests.all(keys.gateways()).build()).getKvsList());
+        gateways.reset(etcd.range(Requests.all(keys.gateways()).build()).getKvsList(), etcd.etcd.revision());
     }
 
     @Test
@@ -56,12 +61,13 @@ class MembershipTest {
         Row<LaterVersionRecord> row = new Row<>("gateway", LaterVersionRecord.class);
         LaterVersionRecord later =
                 new LaterVersionRecord("b", "b:8090", new HostPort("b", 8092), "?", Instant.EPOCH, Instant.EPOCH);
-        etcd.txn(io.rollcall.etcd.TxnRequest.newBuilder()
+        etcd.txn(TxnRequest.newBuilder()
                 .addSuccess(Requests.put(keys.gateway("b"), ChecksummedValue.write(row, "", 0, later), 0))
                 .build());
         refresh();
 
-        assertThat(gateways.find("b")).hasValueSatisfying(found -> {
+        assertThat(gateways.all()).singleElement().satisfies(found -> {
+            assertThat(found.id()).isEqualTo("b");
             assertThat(found.nodes()).isEqualTo("b:8090");
             assertThat(found.isLeaving()).isFalse();
             assertThat(found.settings()).isNull();

@@ -1,4 +1,4 @@
-package io.rollcall.server.store.etcd;
+package io.rollcall.server.cluster.ownership;
 
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NodeId;

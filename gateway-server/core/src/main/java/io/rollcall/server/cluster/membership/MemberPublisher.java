@@ -1,0 +1,132 @@
+package io.rollcall.server.cluster.membership;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.ops.system.Version;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.server.store.etcd.StoredFormat;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes this gateway's membership record ({@link Member}) in etcd, attached to this gateway's lease.
+ *
+ * <p>Threading: {@link #publish} must be called from one thread. The other methods may be called from any thread.
+ */
+public final class MemberPublisher {
+    /** The interval at which each gateway republishes its record. The record includes the gateway's replication lag. */
+    private static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(5);
+
+    private final Etcd etcd;
+    private final EtcdKeys keys;
+    private final String self;
+    private final GatewayLease lease;
+    private final Clock clock;
+    private final Ticker ticker;
+    private final Instant startedAt;
+
+    private volatile String nodeAddress = "";
+    private volatile String consoleUrl = "";
+    private volatile @Nullable HostPort peerAddress;
+    private volatile @Nullable String peerId;
+    private volatile Map<String, String> settings = Map.of();
+    private volatile Reachability reachability = Reachability.FULL;
+    private volatile boolean isLeaving;
+
+    /** The etcd revision at which this gateway last published its record. */
+    private long publishedRevision;
+
+    private long publishedAt;
+    private long publishedLease;
+    private @Nullable Member lastPublished;
+
+    /** @param self this gateway's id */
+    public MemberPublisher(Etcd etcd, EtcdKeys keys, String self, GatewayLease lease, Clock clock, Ticker ticker) {
+        this.etcd = etcd;
+        this.keys = keys;
+        this.self = self;
+        this.lease = lease;
+        this.clock = clock;
+        this.ticker = ticker;
+        this.startedAt = clock.instant();
+    }
+
+    /** Sets the address to which nodes connect, and the URL of the console. Nothing is published before this call. */
+    public void advertise(String nodes, String console) {
+        consoleUrl = console;
+        nodeAddress = nodes;
+    }
+
+    /** Sets the address of this gateway's peer port, and the SPIFFE ID in this gateway's peer certificate. */
+    public void advertisePeerPort(HostPort address, String id) {
+        peerId = id;
+        peerAddress = address;
+    }
+
+    /** Sets this gateway's values of the settings that must be identical on all gateways, by name. */
+    public void reportSettings(Map<String, String> latest) {
+        settings = latest;
+    }
+
+    /** Returns the values that were last passed to {@link #reportSettings}. */
+    public Map<String, String> settings() {
+        return settings;
+    }
+
+    /** Sets the peers that this gateway cannot reach. */
+    public void reportReachability(Reachability latest) {
+        reachability = latest;
+    }
+
+    /** Marks this gateway as shutting down, so that other gateways do not wait for it to claim a slot. */
+    public void reportLeaving() {
+        isLeaving = true;
+    }
+
+    /**
+     * Publishes the record if an update is due and this gateway has a lease. Blocks while it calls etcd.
+     *
+     * @param hasSteppedDown whether this gateway has given up its slots because of a {@link PartialPartition}
+     * @param appliedRevision the latest etcd revision that this gateway has applied
+     */
+    public void publish(boolean hasSteppedDown, long appliedRevision) throws IOException {
+        long leaseId = lease.current().id();
+        if (leaseId == 0 || nodeAddress.isEmpty()) {
+            return;
+        }
+        Member member = new Member(
+                self,
+                nodeAddress,
+                consoleUrl,
+                peerAddress,
+                peerId,
+                Version.current(),
+                StoredFormat.newest(),
+                startedAt,
+                settings,
+                reachability,
+                hasSteppedDown,
+                isLeaving,
+                Math.max(0, publishedRevision - appliedRevision),
+                clock.instant());
+        long now = ticker.read();
+        if (leaseId != publishedLease
+                || member.needsImmediatePublish(lastPublished)
+                || now - publishedAt >= PUBLISH_INTERVAL.toNanos()) {
+            TxnRequest put = TxnRequest.newBuilder()
+                    .addSuccess(Requests.put(keys.gateway(self), member.write(), leaseId))
+                    .build();
+            publishedRevision = etcd.txn(put).getHeader().getRevision();
+            publishedLease = leaseId;
+            lastPublished = member;
+            publishedAt = now;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.rollcall.server.cluster.membership;
+
+import io.rollcall.net.HostPort;
+import io.rollcall.server.store.etcd.Etcd;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that a peer's process has exited, and revokes the peer's etcd lease so that failover starts immediately. A
+ * peer is presumed dead if its peer port refuses connections. A peer that is only hung or unreachable keeps its
+ * namespaces until its lease expires. Thread-safe.
+ */
+public final class PeerFailureDetector {
+    private static final Logger log = LoggerFactory.getLogger(PeerFailureDetector.class);
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+    private static final long SECOND_PROBE_DELAY_MILLIS = 200;
+
+    private final Etcd etcd;
+    private final Membership membership;
+    private final Supplier<Set<String>> owners;
+    private final Executor background;
+
+    /**
+     * @param owners returns the ids of the gateways that own namespaces. Only these gateways are probed.
+     * @param background an executor whose tasks may block on the network
+     */
+    public PeerFailureDetector(Etcd etcd, Membership membership, Supplier<Set<String>> owners, Executor background) {
+        this.etcd = etcd;
+        this.membership = membership;
+        this.owners = owners;
+        this.background = background;
+    }
+
+    /** Probes the peer port with the given address, after the connection to that port was lost. Does not block. */
+    public void onDisconnect(HostPort peer) {
+        background.execute(() -> revokeIfDead(peer));
+        // Probe the peer's port a second time after a short delay. An exiting process may close its connections before
+        // it closes its listening socket, so the first probe may still connect.
+        CompletableFuture.delayedExecutor(SECOND_PROBE_DELAY_MILLIS, TimeUnit.MILLISECONDS, background)
+                .execute(() -> revokeIfDead(peer));
+    }
+
+    private void revokeIfDead(HostPort peer) {
+        if (isOwner(peer) && refusesConnections(peer)) {
+            log.info("the gateway at {} refuses connections and is presumed dead; revoking its etcd lease", peer);
+            try {
+                for (long lease : membership.leasesAt(peer)) {
+                    etcd.revoke(lease);
+                }
+            } catch (IOException e) {
+                log.debug("failed to revoke the peer's etcd lease; waiting for the lease to expire", e);
+            }
+        }
+    }
+
+    private boolean isOwner(HostPort peer) {
+        return owners.get().stream()
+                .flatMap(id -> membership.findPeer(id).stream())
+                .anyMatch(owner -> peer.equals(owner.peers()));
+    }
+
+    private static boolean refusesConnections(HostPort address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MILLIS);
+            return false;
+        } catch (ConnectException refused) {
+            return true;
+        } catch (IOException e) {
+            log.debug("the gateway at {} cannot be reached", address, e);
+            return false;
+        }
+    }
+}

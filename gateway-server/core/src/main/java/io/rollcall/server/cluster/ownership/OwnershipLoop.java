@@ -1,0 +1,136 @@
+package io.rollcall.server.cluster.ownership;
+
+import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.cluster.membership.MemberPublisher;
+import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.etcd.EtcdStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this gateway in the gateway cluster. Five times per second, the loop renews the gateway's etcd lease, claims or
+ * releases slots, and publishes the gateway's membership record. Thread-safe.
+ */
+public final class OwnershipLoop {
+    private static final Logger log = LoggerFactory.getLogger(OwnershipLoop.class);
+    private static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final SlotRules rules;
+    private final EtcdStore store;
+    private final Slots slots;
+    private final Membership membership;
+    private final GatewayLease lease;
+    private final MemberPublisher publisher;
+    private final ScheduledExecutorService timer;
+    private boolean isEtcdReachable = true; // accessed only by the timer's thread
+
+    /** @param timer a dedicated thread, because the loop can block on etcd for seconds */
+    public OwnershipLoop(
+            SlotRules rules,
+            EtcdStore store,
+            Slots slots,
+            Membership membership,
+            GatewayLease lease,
+            MemberPublisher publisher,
+            ScheduledExecutorService timer) {
+        this.rules = rules;
+        this.store = store;
+        this.slots = slots;
+        this.membership = membership;
+        this.lease = lease;
+        this.publisher = publisher;
+        this.timer = timer;
+    }
+
+    /** Starts the loop. Then waits up to 10 seconds until this gateway or any other gateway owns some namespaces. */
+    public void join(Registry registry) {
+        var unused = timer.scheduleWithFixedDelay(this::tickAndLog, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
+        try {
+            while (!registry.ownsAnySlot() && !isOwnedByPeer() && System.nanoTime() < deadline) {
+                Thread.sleep(5);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isOwnedByPeer() {
+        return slots.owners().stream().anyMatch(owner -> !owner.equals(membership.self()));
+    }
+
+    /** Runs one round of the loop. Blocks while it calls etcd. */
+    void tick() throws IOException {
+        if (isParticipating()) {
+            slots.tick();
+            store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
+        }
+        // Check again, because the watch may have reported a rollback while the calls above were blocked.
+        if (isParticipating()) {
+            publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
+        }
+    }
+
+    private boolean isParticipating() {
+        return !store.isRolledBack() && !store.isOutdated();
+    }
+
+    private void tickAndLog() {
+        try {
+            tick();
+            if (!isEtcdReachable) {
+                log.info("etcd is reachable again");
+            }
+            isEtcdReachable = true;
+        } catch (IOException e) {
+            if (isEtcdReachable) {
+                log.warn(
+                        "etcd is unreachable: {}; reads continue, and heartbeats are accepted for a limited time",
+                        e.getMessage());
+            }
+            isEtcdReachable = false;
+        }
+    }
+
+    /**
+     * Returns whether this gateway has stopped replicating, has lost its connection to etcd, or has given up its
+     * namespaces because it cannot reach other gateways.
+     */
+    public boolean isIsolated() {
+        return !isParticipating() || !lease.isRenewed() || slots.hasSteppedDown();
+    }
+
+    /**
+     * Hands this gateway's namespaces over to the other gateways, blocking for at most two seconds. Afterwards, this
+     * gateway still serves and forwards requests from nodes.
+     */
+    public void leave() {
+        if (membership.all().size() < 2) {
+            // No other gateway can take over, so keep the namespaces and let in-flight calls complete.
+            return;
+        }
+        publisher.reportLeaving();
+        try {
+            // Publish this gateway's status so that the other gateways learn about the shutdown. Stop waiting if etcd
+            // is slow.
+            CompletableFuture.runAsync(this::tickAndLog, timer)
+                    .completeOnTimeout(null, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .get();
+            slots.leave().get(LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            log.warn("failed to hand over namespaces; other gateways will take over after this gateway exits", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.rollcall.server.store.etcd;
+
+import io.rollcall.etcd.KeyValue;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NodeMap;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Gives the tests of other packages access to package-private parts of the etcd store. */
+public final class StoreInternals {
+    private StoreInternals() {}
+
+    /** A commit as it was written to etcd. */
+    public record DecodedCommit(long firstRevision, long revision, long branch, List<LogEntry> entries) {}
+
+    /** Decodes a commit, or returns empty if the key does not hold a commit. */
+    public static Optional<DecodedCommit> decode(EtcdKeys keys, KeyValue value) throws IOException {
+        Optional<NamespaceName> namespace = keys.commitNamespace(value.getKey());
+        if (namespace.isEmpty()) {
+            return Optional.empty();
+        }
+        Commit commit = Commit.read(namespace.get(), value.getValue());
+        return Optional.of(new DecodedCommit(
+                commit.firstRevision(), commit.revision(), commit.branch(), commit.entries(NodeMap.empty())));
+    }
+
+    /** Returns the state of a gateway that has never connected to a registry. */
+    public static SeenRevision newGateway(String id) {
+        return SeenRevision.of(id);
+    }
+}
