@@ -22,11 +22,9 @@ import io.rollcall.adminui.api.SecurityApi;
 import io.rollcall.adminui.connect.ConnectPage;
 import io.rollcall.adminui.events.EventsPage;
 import io.rollcall.adminui.gateways.GatewaysPage;
-import io.rollcall.adminui.health.HealthProbes;
 import io.rollcall.adminui.live.ChangeBroadcaster;
 import io.rollcall.adminui.live.EventStreams;
 import io.rollcall.adminui.live.LiveTimings;
-import io.rollcall.adminui.metrics.MetricsPage;
 import io.rollcall.adminui.namespaces.NamespacePage;
 import io.rollcall.adminui.namespaces.NamespacesPage;
 import io.rollcall.adminui.namespaces.QuotasPage;
@@ -49,12 +47,12 @@ import io.rollcall.adminui.signin.ConsoleCallers;
 import io.rollcall.adminui.signin.ConsoleOrigin;
 import io.rollcall.adminui.signin.OidcSignInPage;
 import io.rollcall.adminui.signin.PasswordPage;
-import io.rollcall.adminui.signin.ScrapeToken;
 import io.rollcall.adminui.signin.Sessions;
 import io.rollcall.adminui.signin.SignInPage;
 import io.rollcall.https.ClientLimits;
 import io.rollcall.https.HttpsConnector;
 import io.rollcall.https.HttpsServer;
+import io.rollcall.https.MonitoringEndpoint;
 import io.rollcall.https.PemIdentity;
 import io.rollcall.https.SecurityHeaders;
 import io.rollcall.net.Network;
@@ -111,8 +109,7 @@ public final class AdminConsole implements AutoCloseable {
      * @param balancers the addresses from which a PROXY protocol header is accepted
      * @param certificateChain the PEM certificate chain, starting with the console's own certificate
      * @param privateKey the unencrypted EC or RSA private key, in PEM format
-     * @param dataDir the directory for the files that hold the initial administrator password and the bearer token for
-     *     {@code /metrics}
+     * @param dataDir the directory for the file that holds the initial administrator password
      * @param externalUrl the origin at which browsers reach the console, without a trailing slash, or empty if browsers
      *     connect directly
      * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
@@ -149,6 +146,13 @@ public final class AdminConsole implements AutoCloseable {
         }
     }
 
+    /** Creates the gateway's endpoints that share the console's port, such as the probes and the metrics. */
+    @FunctionalInterface
+    public interface Monitoring {
+        /** @param apiTokens verifies the console's API tokens, for an endpoint that accepts them */
+        List<MonitoringEndpoint> endpoints(ApiTokenAuthenticator apiTokens) throws IOException;
+    }
+
     /**
      * Starts the console's HTTPS server, and creates the first administrator account if there are no accounts.
      *
@@ -165,7 +169,8 @@ public final class AdminConsole implements AutoCloseable {
             ConsoleStore store,
             ConsoleBackend backend,
             ConsoleAudit audit,
-            ThreadMonitor threadMonitor)
+            ThreadMonitor threadMonitor,
+            Monitoring monitoring)
             throws IOException {
         return start(
                 settings,
@@ -173,15 +178,10 @@ public final class AdminConsole implements AutoCloseable {
                 backend,
                 audit,
                 threadMonitor,
+                monitoring,
                 LiveTimings.defaults(),
                 Ticker.systemTicker(),
                 Clock.systemUTC());
-    }
-
-    /** Starts the console with {@link ThreadMonitor#NONE}, so hangs and failures of its threads are not reported. */
-    public static AdminConsole start(Settings settings, ConsoleStore store, ConsoleBackend backend, ConsoleAudit audit)
-            throws IOException {
-        return start(settings, store, backend, audit, ThreadMonitor.NONE);
     }
 
     /**
@@ -193,19 +193,8 @@ public final class AdminConsole implements AutoCloseable {
             ConsoleStore store,
             ConsoleBackend backend,
             ConsoleAudit audit,
-            LiveTimings timings,
-            Ticker ticker,
-            Clock clock)
-            throws IOException {
-        return start(settings, store, backend, audit, ThreadMonitor.NONE, timings, ticker, clock);
-    }
-
-    private static AdminConsole start(
-            Settings settings,
-            ConsoleStore store,
-            ConsoleBackend backend,
-            ConsoleAudit audit,
             ThreadMonitor threadMonitor,
+            Monitoring monitoring,
             LiveTimings timings,
             Ticker ticker,
             Clock clock)
@@ -216,7 +205,8 @@ public final class AdminConsole implements AutoCloseable {
         Assets assets = new Assets();
         Accounts accounts = Accounts.open(store, settings.dataDir(), random, clock);
         ApiTokens tokens = new ApiTokens(store, random, clock);
-        ScrapeToken scrapeToken = ScrapeToken.open(settings.dataDir(), tokens, random);
+        ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
+        List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
         Sessions sessions = new Sessions(
                 store, accounts, settings.oidc().map(OidcSettings::version).orElse(""), random, clock);
         ConsoleOrigin origin = new ConsoleOrigin(settings.externalUrl());
@@ -225,7 +215,6 @@ public final class AdminConsole implements AutoCloseable {
         ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
         Navigation navigation = new Navigation();
         Pages pages = new Pages(assets, navigation, broadcaster::tick);
-        ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
         AuditedActions actions = new AuditedActions(audit, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
@@ -241,14 +230,14 @@ public final class AdminConsole implements AutoCloseable {
                     settings.balancers(),
                     tls,
                     MAX_FORM_BYTES,
-                    new ConsoleCallers(sessions, tokens, scrapeToken, HealthProbes.PATHS, MetricsPage.PATH),
+                    new ConsoleCallers(sessions, tokens, endpoints),
                     ClientLimits.defaults(),
                     Ticker.systemTicker(),
                     () -> backend.gateway().address());
 
             SecurityHeaders.register(config.routes);
             MalformedRequests.register(config.routes);
-            new AuthFilter(sessions, tokenAuthenticator, backend, audit, origin, pathsWithoutSession())
+            new AuthFilter(sessions, tokenAuthenticator, backend, audit, origin, pathsWithoutSession(endpoints))
                     .register(config.routes);
             assets.register(config.routes);
             new SignInPage(
@@ -290,8 +279,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);
             new AccountApi(accounts, tokens, actions).register(config.routes);
-            new MetricsPage(backend, scrapeToken, tokenAuthenticator).register(config.routes);
-            new HealthProbes(backend).register(config.routes);
+            endpoints.forEach(endpoint -> endpoint.register(config.routes));
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
@@ -317,9 +305,10 @@ public final class AdminConsole implements AutoCloseable {
         }
     }
 
-    private static Set<String> pathsWithoutSession() {
-        return Stream.of(HealthProbes.PATHS, OidcSignInPage.PATHS, Set.of(MetricsPage.PATH))
-                .flatMap(Set::stream)
+    private static Set<String> pathsWithoutSession(List<MonitoringEndpoint> endpoints) {
+        return Stream.concat(
+                        OidcSignInPage.PATHS.stream(),
+                        endpoints.stream().flatMap(endpoint -> endpoint.paths().stream()))
                 .collect(Collectors.toSet());
     }
 

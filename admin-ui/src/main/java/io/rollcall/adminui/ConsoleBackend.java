@@ -46,21 +46,6 @@ public interface ConsoleBackend {
     /** Returns the operations with which an administrator blocks certificates and changes quotas. */
     ConsoleAdmission admission();
 
-    /** Returns the gateway's metrics in Prometheus' text format. */
-    String metrics();
-
-    /**
-     * Returns whether the gateway's critical threads are running. If they are not, the process is about to exit and
-     * must be restarted.
-     */
-    boolean isLive();
-
-    /**
-     * Returns whether the gateway accepts calls, including writes. This is false during shutdown and while changes
-     * cannot be stored.
-     */
-    boolean isReady();
-
     /**
      * Subscribes to changes. The listener receives a namespace's name after each change to that namespace, and
      * {@link #GATEWAY} after a change to the gateway's own state. The listener runs on the thread that made the change,

@@ -161,7 +161,6 @@ class AccountsTest extends ConsoleTest {
                 .doesNotContain("beta");
         assertThat(withToken("/api/v1/namespaces/beta", token).statusCode()).isEqualTo(404);
         assertThat(withToken("/", token).statusCode()).isEqualTo(303);
-        assertThat(withToken("/metrics", token).statusCode()).isEqualTo(401);
         assertThat(withToken("/api/v1/namespaces", token + "x").statusCode()).isEqualTo(401);
         assertThat(fixture.audit.entries())
                 .contains("action: admin from 127.0.0.1: create-api-token job: viewer of alpha for 30 days")

@@ -54,8 +54,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule pages_readTheGatewayPerViewer = noClasses()
             .that()
-            .resideOutsideOfPackages(
-                    "io.rollcall.adminui", "..viewer..", "..signin..", "..live..", "..health..", "..metrics..")
+            .resideOutsideOfPackages("io.rollcall.adminui", "..viewer..", "..signin..", "..live..")
             .should(new ArchCondition<JavaClass>("keep a ConsoleBackend") {
                 @Override
                 public void check(JavaClass type, ConditionEvents events) {
@@ -65,13 +64,4 @@ class ArchitectureTest {
                                     field -> events.add(SimpleConditionEvent.satisfied(field, field.getDescription())));
                 }
             });
-
-    /** Health probes are anonymous, so their code must not use sessions or mark a connection as authenticated. */
-    @ArchTest
-    static final ArchRule probes_doNotAuthenticateClients = noClasses()
-            .that()
-            .resideInAPackage("..health..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("..https..", "..signin..");
 }

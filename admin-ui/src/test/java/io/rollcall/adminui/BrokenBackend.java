@@ -53,21 +53,6 @@ final class BrokenBackend implements ConsoleBackend {
     }
 
     @Override
-    public String metrics() {
-        return "";
-    }
-
-    @Override
-    public boolean isLive() {
-        return true;
-    }
-
-    @Override
-    public boolean isReady() {
-        return true;
-    }
-
-    @Override
     public Subscription onChange(Consumer<String> listener) {
         return () -> {};
     }

@@ -23,7 +23,7 @@ import java.util.zip.GZIPInputStream;
  * A minimal browser for tests. It keeps the session cookie, sends the {@code Sec-Fetch-Site} header with forms as real
  * browsers do, and does not follow redirects.
  */
-final class Browser {
+public final class Browser {
 
     private static final Pattern CSRF = Pattern.compile("name=\"csrf\" value=\"([^\"]+)\"");
 
@@ -44,7 +44,7 @@ final class Browser {
         cookie = value;
     }
 
-    HttpResponse<String> get(String path, String... headers) {
+    public HttpResponse<String> get(String path, String... headers) {
         return send(request(path, headers).GET());
     }
 
@@ -79,7 +79,7 @@ final class Browser {
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    HttpResponse<String> signIn(String password, String... headers) {
+    public HttpResponse<String> signIn(String password, String... headers) {
         Map<String, String> form = Map.of("user", "admin", "password", password, "next", "/");
         return headers.length == 0 ? post("/signin", form) : post("/signin", form, headers);
     }

@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManagerFactory;
  *     certificate
  * @param anonymous a TLS context for a client that trusts this certificate but has no client certificate
  */
-record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) {
+public record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) {
 
     private static final String PASSWORD = "changeit";
 
@@ -37,7 +37,7 @@ record Certificates(Path chain, Path key, SSLContext tls, SSLContext anonymous) 
      *
      * @param algorithm the key algorithm, EC or RSA
      */
-    static synchronized Certificates writeTo(Path directory, String algorithm)
+    public static synchronized Certificates writeTo(Path directory, String algorithm)
             throws IOException, GeneralSecurityException {
         if (!KEYS.containsKey(algorithm)) {
             Path store = directory.resolve(algorithm + ".p12");

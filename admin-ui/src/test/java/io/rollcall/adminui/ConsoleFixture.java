@@ -3,12 +3,14 @@ package io.rollcall.adminui;
 import com.password4j.Argon2Function;
 import com.password4j.Password;
 import com.password4j.types.Argon2;
+import io.rollcall.adminui.AdminConsole.Monitoring;
 import io.rollcall.adminui.AdminConsole.Settings;
 import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.live.LiveTimings;
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
+import io.rollcall.https.limits.Caller;
 import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.tls.ServerTrust;
@@ -31,13 +33,17 @@ public final class ConsoleFixture implements AutoCloseable {
     private static final String PASSWORD = "the password of admin";
     private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
 
+    /** Stands in for the gateway's probes and metrics, which the system tests run with this fixture. */
+    static final Monitoring FAKE_MONITORING = apiTokens ->
+            List.of(new FakeEndpoint("/livez", Caller.PROBE), new FakeEndpoint("/metrics", Caller.METRICS));
+
     public final FakeBackend backend = new FakeBackend();
     final RecordingAudit audit = new RecordingAudit();
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
     private final FakeConsoleStore store;
-    final Certificates certificates;
-    final Path data;
+    public final Certificates certificates;
+    public final Path data;
     public final AdminConsole console;
 
     /** Starts a console whose administrator has already chosen a password. */
@@ -62,6 +68,18 @@ public final class ConsoleFixture implements AutoCloseable {
             Optional<URI> externalUrl,
             Optional<OidcSettings> oidc)
             throws IOException, GeneralSecurityException {
+        this(directory, timings, store, clock, externalUrl, oidc, FAKE_MONITORING);
+    }
+
+    ConsoleFixture(
+            Path directory,
+            LiveTimings timings,
+            FakeConsoleStore store,
+            TestClock clock,
+            Optional<URI> externalUrl,
+            Optional<OidcSettings> oidc,
+            Monitoring monitoring)
+            throws IOException, GeneralSecurityException {
         this.clock = clock;
         this.store = store;
         certificates = Certificates.writeTo(directory, "EC");
@@ -80,6 +98,8 @@ public final class ConsoleFixture implements AutoCloseable {
                 store,
                 backend,
                 audit,
+                ThreadMonitor.NONE,
+                monitoring,
                 timings,
                 ticker,
                 clock);
@@ -140,11 +160,11 @@ public final class ConsoleFixture implements AutoCloseable {
         return Files.exists(passwordFile) ? Files.readString(passwordFile).strip() : PASSWORD;
     }
 
-    Browser newBrowser() {
+    public Browser newBrowser() {
         return new Browser(certificates, console.port());
     }
 
-    Browser signedIn() throws IOException {
+    public Browser signedIn() throws IOException {
         Browser browser = newBrowser();
         expect(303, browser.signIn(password()));
         return browser;
@@ -185,7 +205,7 @@ public final class ConsoleFixture implements AutoCloseable {
     }
 
     /** Creates an API token as the administrator, and returns its secret. */
-    String createToken(String name, String role, String... namespaces) throws IOException {
+    public String createToken(String name, String role, String... namespaces) throws IOException {
         return issue(signedIn(), "/tokens", Map.of("token", name, "days", "30"), role, namespaces);
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.adminui;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
  * A base class that starts a new console for each test. Periodic refresh events and pings are disabled, so event
  * streams receive events only when a test changes something.
  */
-abstract class ConsoleTest {
+public abstract class ConsoleTest {
     @TempDir
-    Path directory;
+    protected Path directory;
 
     final FakeConsoleStore store = new FakeConsoleStore();
     private final TestClock clock = new TestClock();
 
-    ConsoleFixture fixture;
+    protected ConsoleFixture fixture;
 
     @BeforeEach
     void start() throws IOException, GeneralSecurityException {
@@ -35,7 +36,19 @@ abstract class ConsoleTest {
     }
 
     private void open() throws IOException, GeneralSecurityException {
-        fixture = new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200), store, clock);
+        fixture = new ConsoleFixture(
+                directory,
+                ConsoleFixture.changesOnlyTimings(200),
+                store,
+                clock,
+                Optional.empty(),
+                Optional.empty(),
+                monitoring());
+    }
+
+    /** Returns the endpoints that share the console's port. */
+    protected AdminConsole.Monitoring monitoring() {
+        return ConsoleFixture.FAKE_MONITORING;
     }
 
     @AfterEach
@@ -44,7 +57,7 @@ abstract class ConsoleTest {
     }
 
     /** Restarts the console with the same files and store. */
-    void restart() throws IOException, GeneralSecurityException {
+    protected void restart() throws IOException, GeneralSecurityException {
         stop();
         open();
     }

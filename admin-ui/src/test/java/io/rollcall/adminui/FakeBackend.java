@@ -36,8 +36,6 @@ public final class FakeBackend implements ConsoleBackend {
 
     private volatile List<Issue> attention = List.of();
     private final FakeOverview overview = new FakeOverview(this);
-    volatile boolean isLive = true;
-    volatile boolean isReady = true;
     public volatile Instant startedAt = Instant.now().minusSeconds(3_725);
 
     @Override
@@ -90,21 +88,6 @@ public final class FakeBackend implements ConsoleBackend {
     @Override
     public FakeAdmission admission() {
         return admission;
-    }
-
-    @Override
-    public String metrics() {
-        return "nodes 3\n";
-    }
-
-    @Override
-    public boolean isLive() {
-        return isLive;
-    }
-
-    @Override
-    public boolean isReady() {
-        return isReady;
     }
 
     @Override

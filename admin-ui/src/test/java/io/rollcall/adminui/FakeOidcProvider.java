@@ -21,6 +21,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.rollcall.adminui.oidc.GroupRoles;
 import io.rollcall.adminui.oidc.OidcSettings;
+import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,11 +33,13 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -121,7 +125,22 @@ public final class FakeOidcProvider implements AutoCloseable {
     /** Returns the settings for a console that uses this provider. */
     OidcSettings settings(ServerTrust trust, String roles) {
         return new OidcSettings(
-                address(), trust, CLIENT, SECRET, List.of("profile", "groups"), "groups", GroupRoles.parse(roles));
+                address(),
+                trust,
+                CLIENT,
+                SECRET,
+                List.of("profile", "groups"),
+                "groups",
+                new GroupRoles(
+                        Stream.of(roles.split(", ")).map(FakeOidcProvider::rule).toList()));
+    }
+
+    /** Parses {@code GROUP=ROLE} or {@code GROUP=ROLE:NAMESPACE}. */
+    private static GroupRoles.Rule rule(String text) {
+        String[] parts = text.split("[=:]");
+        Role role = Role.valueOf(parts[1].toUpperCase(Locale.ROOT));
+        return new GroupRoles.Rule(
+                parts[0], parts.length == 2 ? Access.everywhere(role) : Access.in(List.of(parts[2]), role));
     }
 
     URI address() {

@@ -9,6 +9,7 @@ import io.rollcall.adminui.AdminConsole.Settings;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.records.ConsoleStore;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -211,7 +212,7 @@ class PagesTest extends ConsoleTest {
     void brokenGateway_showsNoStackTrace() throws Exception {
         fixture.close();
         ConsoleBackend broken = new BrokenBackend();
-        try (AdminConsole console = AdminConsole.start(
+        try (AdminConsole console = start(
                 new Settings("localhost", 0, fixture.certificates.chain(), fixture.certificates.key(), fixture.data),
                 store,
                 broken,
@@ -278,7 +279,7 @@ class PagesTest extends ConsoleTest {
     @Test
     void rsaKeys_areSupported_andAWrongKeyGivesAClearError() throws Exception {
         Certificates rsa = Certificates.writeTo(directory, "RSA");
-        try (AdminConsole console = AdminConsole.start(
+        try (AdminConsole console = start(
                 new Settings("localhost", 0, rsa.chain(), rsa.key(), fixture.data),
                 store,
                 fixture.backend,
@@ -287,12 +288,12 @@ class PagesTest extends ConsoleTest {
                     .isEqualTo(200);
         }
         Settings mixed = new Settings("localhost", 0, rsa.chain(), fixture.certificates.key(), fixture.data);
-        assertThatThrownBy(() -> AdminConsole.start(mixed, store, fixture.backend, ConsoleAudit.NONE))
+        assertThatThrownBy(() -> start(mixed, store, fixture.backend, ConsoleAudit.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is not the private key of");
         Path nothing = Files.writeString(directory.resolve("nothing.pem"), "nothing");
         Settings empty = new Settings("localhost", 0, rsa.chain(), nothing, fixture.data);
-        assertThatThrownBy(() -> AdminConsole.start(empty, store, fixture.backend, ConsoleAudit.NONE))
+        assertThatThrownBy(() -> start(empty, store, fixture.backend, ConsoleAudit.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("contains no private key");
     }
@@ -306,7 +307,7 @@ class PagesTest extends ConsoleTest {
                 fixture.certificates.chain(),
                 fixture.certificates.key(),
                 fixture.data);
-        assertThatThrownBy(() -> AdminConsole.start(taken, store, fixture.backend, ConsoleAudit.NONE))
+        assertThatThrownBy(() -> start(taken, store, fixture.backend, ConsoleAudit.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on localhost:" + fixture.console.port());
         assertThat(fixture.backend.listenerCount()).isEqualTo(listeners);
@@ -316,5 +317,10 @@ class PagesTest extends ConsoleTest {
         HttpResponse<String> response = browser.get(path);
         assertThat(response.statusCode()).isEqualTo(200);
         return new ObjectMapper().readTree(response.body());
+    }
+
+    private static AdminConsole start(Settings settings, ConsoleStore store, ConsoleBackend backend, ConsoleAudit audit)
+            throws IOException {
+        return AdminConsole.start(settings, store, backend, audit, ThreadMonitor.NONE, apiTokens -> List.of());
     }
 }

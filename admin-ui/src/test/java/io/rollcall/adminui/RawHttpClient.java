@@ -11,12 +11,12 @@ import javax.net.ssl.SSLSocket;
  * Sends raw HTTP/1.1 text over TLS and reads until the server closes the connection. Used for requests that no HTTP
  * library would send.
  */
-record RawHttpClient(Certificates certificates, int port) {
+public record RawHttpClient(Certificates certificates, int port) {
     /** @param headers the response headers, keyed by lowercase name */
-    record Response(int status, Map<String, String> headers, String body) {}
+    public record Response(int status, Map<String, String> headers, String body) {}
 
     /** Sends a request without a body and with {@code Connection: close}. */
-    Response request(String method, String path, String... headers) throws IOException {
+    public Response request(String method, String path, String... headers) throws IOException {
         StringBuilder text = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n");
         for (String header : headers) {
             text.append(header).append("\r\n");

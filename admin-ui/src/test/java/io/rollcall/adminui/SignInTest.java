@@ -108,18 +108,6 @@ class SignInTest extends ConsoleTest {
         assertThat(changePassword(user, fixture.password(), next, next)).isEmpty();
     }
 
-    @Test
-    void invalidTokens_areCountedPerAddress_andDelayNoValidToken() throws IOException {
-        String valid = "Bearer " + fixture.createToken("job", "viewer");
-        Browser client = fixture.newBrowser();
-        for (int guess = 1; guess <= 22; guess++) {
-            String path = guess % 2 == 0 ? "/metrics" : "/api/v1/namespaces";
-            assertThat(client.get(path, "Authorization", "Bearer guess").statusCode())
-                    .isEqualTo(guess <= 20 ? 401 : 429);
-            assertThat(client.get(path, "Authorization", valid).statusCode()).isEqualTo(200);
-        }
-    }
-
     private HttpResponse<String> guess(int number) {
         return fixture.newBrowser()
                 .signIn("guess-" + number, "Sec-Fetch-Site", "same-origin", "X-Forwarded-For", "192.0.2." + number);

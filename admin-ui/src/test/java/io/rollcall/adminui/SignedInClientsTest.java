@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -153,11 +152,8 @@ class SignedInClientsTest extends ConsoleTest {
 
     private void assertMonitoringIsServed() throws IOException {
         Browser monitor = fixture.newBrowser();
-        String token = Files.readString(fixture.data.resolve("metrics-token")).strip();
         assertThat(monitor.get("/livez").statusCode()).isEqualTo(200);
-        assertThat(monitor.get("/readyz").statusCode()).isEqualTo(200);
-        assertThat(monitor.get("/metrics", "Authorization", "Bearer " + token).statusCode())
-                .isEqualTo(200);
+        assertThat(monitor.get("/metrics").statusCode()).isEqualTo(200);
     }
 
     /** Returns the number of successful responses, and asserts that all other requests were refused with 429. */

@@ -13,11 +13,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Atomically writes files that only their owner can read. A file has mode 0600 from the moment it is created. */
-public final class PrivateFiles {
+final class PrivateFiles {
 
     private PrivateFiles() {}
 
-    public static void write(Path file, String text) throws IOException {
+    static void write(Path file, String text) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         Path tempFile = file.resolveSibling("." + file.getFileName() + ".draft");
         Files.deleteIfExists(tempFile);

@@ -51,6 +51,11 @@ public final class ApiTokenAuthenticator {
         }
     }
 
+    /** Returns whether the secret is that of a valid API token which has a role in all namespaces. */
+    public boolean isValidForAllNamespaces(String secret) {
+        return tokens.find(secret).filter(token -> token.access().canViewAll()).isPresent();
+    }
+
     /** Returns the name that stands for the token where a user's name is expected. */
     static String userName(ApiToken token) {
         return "token/" + token.name();

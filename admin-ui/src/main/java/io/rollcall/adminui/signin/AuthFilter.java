@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * request.
  *
  * <pre>
- *   /assets, /livez, /readyz, /metrics   public, or checked by their own handler
+ *   /assets, monitoring endpoints        public, or checked by their own handler
  *   /api/ with Authorization: Bearer     requires an API token
  *   the sign-in page                     public
  *   everything else                      requires a session

@@ -83,25 +83,6 @@ final class PermittedBackend implements ConsoleBackend {
         return new PermittedAdmission(gateway.admission(), access);
     }
 
-    /**
-     * The metrics cover all namespaces, so this method returns an empty string unless the user has access to all
-     * namespaces.
-     */
-    @Override
-    public String metrics() {
-        return access.canViewAll() ? gateway.metrics() : "";
-    }
-
-    @Override
-    public boolean isLive() {
-        return gateway.isLive();
-    }
-
-    @Override
-    public boolean isReady() {
-        return gateway.isReady();
-    }
-
     @Override
     public Subscription onChange(Consumer<String> listener) {
         return gateway.onChange(name -> {

@@ -1,7 +1,6 @@
 package io.rollcall.adminui.oidc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
 import java.text.ParseException;
@@ -47,20 +46,5 @@ class GroupsTest {
         assertThat(Groups.in(Map.of("groups", groups), "groups").diagnosis())
                 .endsWith("and 170 more")
                 .hasSizeLessThan(4000);
-    }
-
-    @Test
-    void quotedGroupNames_mayContainCommas() {
-        GroupRoles roles =
-                GroupRoles.parse("a\\b=viewer, \"cn=ops,dc=example\" = operator:alpha,\"x \"\"y\"\", z\"=viewer");
-        assertThat(roles.rules())
-                .extracting(GroupRoles.Rule::group)
-                .containsExactly("a\\b", "cn=ops,dc=example", "x \"y\", z");
-        for (String wrong :
-                List.of("cn=ops,dc=example=viewer", "\"ops=viewer", "\"ops\"", "\"a\"b=viewer", "\"\"=viewer")) {
-            assertThatThrownBy(() -> GroupRoles.parse(wrong))
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("in double quotes");
-        }
     }
 }

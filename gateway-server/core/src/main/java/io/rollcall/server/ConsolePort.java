@@ -16,9 +16,14 @@ import io.rollcall.server.console.OverviewConsole;
 import io.rollcall.server.console.QuotaUsage;
 import io.rollcall.server.console.RegistryActions;
 import io.rollcall.server.console.RegistryConsole;
+import io.rollcall.server.ops.health.HealthProbes;
+import io.rollcall.server.ops.metrics.MetricsEndpoint;
+import io.rollcall.server.ops.metrics.ScrapeToken;
 import io.rollcall.server.registry.Node;
 import java.io.IOException;
 import java.net.URI;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -81,12 +86,9 @@ final class ConsolePort {
                 core.changes,
                 core.alarms,
                 new OverviewConsole(parts.registry, parts.lastHour, nodes.endpoint::certificateExpiry),
-                nodes.metrics::scrape,
                 new RegistryConsole.Addresses(
                         () -> HostPort.text(host, nodes.endpoint.port()),
                         () -> externalUrl.map(URI::getAuthority).orElseGet(() -> HostPort.text(host, port.get()))),
-                new RegistryConsole.ProcessHealth(
-                        core.serving::isLive, () -> core.serving.isServing() && !core.isIsolated()),
                 core.clock);
         console = closer.register(AdminConsole.start(
                 new AdminConsole.Settings(
@@ -102,7 +104,20 @@ final class ConsolePort {
                 core.consoleStore,
                 view,
                 core.audit.console(),
-                threads));
+                threads,
+                apiTokens -> List.of(
+                        new HealthProbes(
+                                core.serving::isLive,
+                                () -> core.serving.isServing()
+                                        && !core.isIsolated()
+                                        && parts.registry.storeHealth().isWritable()),
+                        new MetricsEndpoint(
+                                nodes.metrics::scrape,
+                                ScrapeToken.open(
+                                        config.get(Setting.DATA_DIR),
+                                        apiTokens::isValidForAllNamespaces,
+                                        new SecureRandom()),
+                                apiTokens::recordFailure))));
         port.set(console.port());
     }
 }

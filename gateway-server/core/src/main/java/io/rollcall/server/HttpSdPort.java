@@ -1,7 +1,7 @@
 package io.rollcall.server;
 
-import io.rollcall.adminui.httpsd.HttpSdServer;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.api.httpsd.HttpSdServer;
 import io.rollcall.server.api.httpsd.HttpSdService;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -49,7 +49,7 @@ final class HttpSdPort {
                 config.get(Setting.TLS_KEY),
                 new HttpsClientAuthenticator(identity.trust, identity.authenticator, core.audit.access(), core.ticker),
                 service,
-                console.threads)));
+                console.threads::requestFailed)));
     }
 
     /**

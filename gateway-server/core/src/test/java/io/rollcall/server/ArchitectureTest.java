@@ -93,7 +93,9 @@ class ArchitectureTest {
             .resideInAnyPackage("io.grpc..", "io.rollcall.v1..", "com.google.protobuf..", "com.google.rpc..");
 
     @ArchTest
-    static final ArchRule noClass_dependsOnTheWebServer = noClasses()
+    static final ArchRule onlyHttpEndpoints_dependOnTheWebServer = noClasses()
+            .that()
+            .resideOutsideOfPackages("..api.httpsd", "..ops.health", "..ops.metrics")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..");

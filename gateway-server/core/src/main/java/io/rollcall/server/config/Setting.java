@@ -1,6 +1,5 @@
 package io.rollcall.server.config;
 
-import io.rollcall.adminui.oidc.GroupRoles;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.net.Network;
@@ -459,11 +458,11 @@ public final class Setting<T> {
             "groups",
             "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
                     + " realm_access.roles.");
-    public static final Setting<GroupRoles> OIDC_ROLES = new Setting<>(
+    public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
             "oidc-roles",
             ReloadMode.AT_START,
             "",
-            (text, directory) -> GroupRoles.parse(text),
+            (text, directory) -> RoleMapping.parse(text),
             "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
                     + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace. Enclose a group name that contains a"
                     + " comma in double quotes.",

@@ -1,8 +1,12 @@
 package io.rollcall.server.console;
 
+import io.rollcall.adminui.oidc.GroupRoles;
 import io.rollcall.adminui.oidc.OidcSettings;
+import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.RoleMapping;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.system.FileFailure;
 import io.rollcall.server.ops.system.SmallFile;
@@ -11,6 +15,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Reads the {@code oidc-*} settings, which configure the OIDC provider for console sign-in. */
@@ -37,7 +43,18 @@ public final class OidcConfigReader {
                 secret.isPresent() ? secret(secret.get()) : "",
                 config.get(Setting.OIDC_SCOPES),
                 config.get(Setting.OIDC_GROUPS_CLAIM),
-                config.get(Setting.OIDC_ROLES)));
+                new GroupRoles(config.get(Setting.OIDC_ROLES).stream()
+                        .map(OidcConfigReader::rule)
+                        .toList())));
+    }
+
+    private static GroupRoles.Rule rule(RoleMapping mapping) {
+        Role role = Role.valueOf(mapping.role().toUpperCase(Locale.ROOT));
+        return new GroupRoles.Rule(
+                mapping.group(),
+                mapping.namespace()
+                        .map(name -> Access.in(List.of(name.value()), role))
+                        .orElse(Access.everywhere(role)));
     }
 
     private static ServerTrust trust(URI issuer, Optional<Path> caFile) {

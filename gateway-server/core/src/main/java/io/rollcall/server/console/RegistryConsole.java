@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,20 +40,10 @@ public final class RegistryConsole implements ConsoleBackend {
     private final LeaseSettings settings;
     private final ConsoleChanges changes;
     private final OverviewBackend overview;
-    private final Supplier<String> metrics;
     private final Alarms alarms;
     private final Addresses addresses;
     private final Clock clock;
-    private final ProcessHealth health;
     private final Instant startedAt;
-
-    /**
-     * The health of the process.
-     *
-     * @param isLive returns false if one of the gateway's essential threads is hung
-     * @param isServing returns false once the gateway is shutting down, for any reason
-     */
-    public record ProcessHealth(BooleanSupplier isLive, BooleanSupplier isServing) {}
 
     /**
      * The addresses on which the gateway listens, each as {@code host:port}.
@@ -68,7 +57,6 @@ public final class RegistryConsole implements ConsoleBackend {
      * @param massFailure returns the details of a namespace's mass failure, or empty if there is none. A mass failure
      *     means that a large fraction of the nodes have stopped sending heartbeats.
      * @param overview supplies the data for the overview page: the grid of nodes and the history of the last hour
-     * @param metrics supplies the metrics in the Prometheus text format
      */
     public RegistryConsole(
             Registry registry,
@@ -81,9 +69,7 @@ public final class RegistryConsole implements ConsoleBackend {
             ConsoleChanges changes,
             Alarms alarms,
             OverviewBackend overview,
-            Supplier<String> metrics,
             Addresses addresses,
-            ProcessHealth health,
             Clock clock) {
         this.registry = registry;
         this.views = views;
@@ -95,10 +81,8 @@ public final class RegistryConsole implements ConsoleBackend {
         this.settings = settings;
         this.changes = changes;
         this.overview = overview;
-        this.metrics = metrics;
         this.alarms = alarms;
         this.addresses = addresses;
-        this.health = health;
         this.clock = clock;
         this.startedAt = clock.instant();
     }
@@ -162,21 +146,6 @@ public final class RegistryConsole implements ConsoleBackend {
     @Override
     public ConsoleAdmission admission() {
         return admission;
-    }
-
-    @Override
-    public String metrics() {
-        return metrics.get();
-    }
-
-    @Override
-    public boolean isLive() {
-        return health.isLive().getAsBoolean();
-    }
-
-    @Override
-    public boolean isReady() {
-        return health.isServing().getAsBoolean() && registry.storeHealth().isWritable();
     }
 
     @Override

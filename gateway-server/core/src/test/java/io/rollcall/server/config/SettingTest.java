@@ -3,6 +3,7 @@ package io.rollcall.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.namespace.NamespaceName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,15 +133,27 @@ class SettingTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("expected an https URL");
         }
-        assertThat(Setting.OIDC_ROLES
-                        .parse("/a=b=viewer, makers = operator:alpha ,", here)
-                        .rules())
-                .extracting(rule -> rule.group() + " is " + rule.access().describe())
-                .containsExactly("/a=b is viewer of all namespaces", "makers is operator of alpha");
+        assertThat(Setting.OIDC_ROLES.parse("/a=b=viewer, makers = operator:alpha ,", here))
+                .containsExactly(
+                        new RoleMapping("/a=b", "viewer", Optional.empty()),
+                        new RoleMapping("makers", "operator", NamespaceName.parse("alpha")));
         for (String wrong : List.of("makers", "=viewer", "makers=boss", "makers=viewer:Alpha", "makers=viewer:")) {
             assertThatThrownBy(() -> Setting.OIDC_ROLES.parse(wrong, here))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("expected");
+        }
+    }
+
+    @Test
+    void quotedGroupNames_mayContainCommas() {
+        List<RoleMapping> roles =
+                RoleMapping.parse("a\\b=viewer, \"cn=ops,dc=example\" = operator:alpha,\"x \"\"y\"\", z\"=viewer");
+        assertThat(roles).extracting(RoleMapping::group).containsExactly("a\\b", "cn=ops,dc=example", "x \"y\", z");
+        for (String wrong :
+                List.of("cn=ops,dc=example=viewer", "\"ops=viewer", "\"ops\"", "\"a\"b=viewer", "\"\"=viewer")) {
+            assertThatThrownBy(() -> RoleMapping.parse(wrong))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("in double quotes");
         }
     }
 }

@@ -6,12 +6,17 @@ import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.Subscription;
 import io.rollcall.adminui.ThreadMonitor;
+import io.rollcall.server.ops.health.HealthProbes;
+import io.rollcall.server.ops.metrics.MetricsEndpoint;
+import io.rollcall.server.ops.metrics.ScrapeToken;
 import io.rollcall.server.store.sqlite.SqliteConsoleStore;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -45,8 +50,18 @@ final class ConsoleRoutes {
         Settings settings =
                 new Settings("localhost", 0, identity.resolve("cert.pem"), identity.resolve("key.pem"), scratch);
         try (SqliteConsoleStore store = SqliteConsoleStore.open(scratch);
-                AdminConsole console =
-                        AdminConsole.start(settings, store, stubBackend(), ConsoleAudit.NONE, ThreadMonitor.NONE)) {
+                AdminConsole console = AdminConsole.start(
+                        settings,
+                        store,
+                        stubBackend(),
+                        ConsoleAudit.NONE,
+                        ThreadMonitor.NONE,
+                        apiTokens -> List.of(
+                                new HealthProbes(() -> true, () -> true),
+                                new MetricsEndpoint(
+                                        () -> "",
+                                        ScrapeToken.open(scratch, token -> false, new SecureRandom()),
+                                        apiTokens::recordFailure)))) {
             return new TreeSet<>(console.paths());
         }
     }

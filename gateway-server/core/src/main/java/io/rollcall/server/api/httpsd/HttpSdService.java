@@ -1,6 +1,5 @@
 package io.rollcall.server.api.httpsd;
 
-import io.rollcall.adminui.HttpSdBackend;
 import io.rollcall.server.auth.Authentication;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;

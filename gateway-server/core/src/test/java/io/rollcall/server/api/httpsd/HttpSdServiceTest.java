@@ -2,12 +2,12 @@ package io.rollcall.server.api.httpsd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.HttpSdBackend.Reply;
-import io.rollcall.adminui.HttpSdBackend.Request;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.api.httpsd.HttpSdBackend.Reply;
+import io.rollcall.server.api.httpsd.HttpSdBackend.Request;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.Connections;

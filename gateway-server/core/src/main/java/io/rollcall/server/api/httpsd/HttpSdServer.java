@@ -1,8 +1,6 @@
-package io.rollcall.adminui.httpsd;
+package io.rollcall.server.api.httpsd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.adminui.HttpSdBackend;
-import io.rollcall.adminui.ThreadMonitor;
 import io.rollcall.https.ClientCertificates;
 import io.rollcall.https.ClientIdentityTracker;
 import io.rollcall.https.ClientLimits;
@@ -14,6 +12,7 @@ import io.rollcall.net.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -24,7 +23,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
  * namespace, and the response lists the nodes of that namespace.
  *
  * <pre>
- *  Prometheus ──TLS, client certificate──► ClientCertificates ──► TargetsHandler ──► HttpSdBackend
+ *  Prometheus ──TLS, client certificate──► ClientCertificates ──► TargetsHandler ──► HttpSdService
  * </pre>
  *
  * Thread-safe.
@@ -45,7 +44,7 @@ public final class HttpSdServer implements AutoCloseable {
      * @param balancers the addresses from which a PROXY protocol header is accepted
      * @param certificateChain a file of PEM certificates, starting with the server's own
      * @param privateKey a file with the server's unencrypted PEM key
-     * @param threadMonitor notified of each request that fails with an {@link Error}
+     * @param onError receives each {@link Error} that a request fails with, and may exit the process
      * @throws IOException if the certificate or key is unusable, or the port cannot be bound
      */
     public static <C> HttpSdServer start(
@@ -56,7 +55,7 @@ public final class HttpSdServer implements AutoCloseable {
             Path privateKey,
             ClientCertificates<C> certificates,
             HttpSdBackend<C> backend,
-            ThreadMonitor threadMonitor)
+            Consumer<Error> onError)
             throws IOException {
         SslContextFactory.Server tls =
                 HttpsConnector.mutualTls(PemIdentity.read(certificateChain, privateKey), certificates.trustManager());
@@ -66,7 +65,7 @@ public final class HttpSdServer implements AutoCloseable {
                 port,
                 balancers,
                 tls,
-                new TargetsHandler<>(clients, backend, threadMonitor),
+                new TargetsHandler<>(clients, backend, onError),
                 clients,
                 request -> caller(request, clients, backend),
                 ClientLimits.defaults(),

@@ -1,15 +1,16 @@
-package io.rollcall.adminui.signin;
+package io.rollcall.server.ops.metrics;
 
-import io.rollcall.adminui.accounts.ApiTokens;
-import io.rollcall.adminui.accounts.PrivateFiles;
-import io.rollcall.adminui.accounts.Secrets;
 import io.rollcall.https.BearerHeader;
+import io.rollcall.server.ops.system.OwnerOnly;
+import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,48 +24,56 @@ import org.jspecify.annotations.Nullable;
 public final class ScrapeToken {
     private static final String FILE = "metrics-token";
     private static final int MIN_LENGTH = 16;
+    private static final int RANDOM_BYTES = 32;
 
     private final byte[] token;
-    private final ApiTokens tokens;
+    private final Predicate<String> isApiToken;
 
-    private ScrapeToken(String token, ApiTokens tokens) {
+    private ScrapeToken(String token, Predicate<String> isApiToken) {
         this.token = token.getBytes(StandardCharsets.UTF_8);
-        this.tokens = tokens;
+        this.isApiToken = isApiToken;
     }
 
     /**
      * Reads the token from its file, generating the file if it does not exist.
      *
      * @param dataDir the data directory, which is created if it is missing
+     * @param isApiToken tests whether a bearer token is an API token that has access to all namespaces
      * @throws IOException if the file cannot be read or written, or the token in it is too short
      */
-    public static ScrapeToken open(Path dataDir, ApiTokens tokens, SecureRandom random) throws IOException {
+    public static ScrapeToken open(Path dataDir, Predicate<String> isApiToken, SecureRandom random) throws IOException {
         Path file = Files.createDirectories(dataDir).resolve(FILE);
         if (!Files.exists(file)) {
-            PrivateFiles.write(file, Secrets.generate(random) + "\n");
+            generate(file, random);
         }
         String token = Files.readString(file).strip();
         if (token.length() < MIN_LENGTH) {
             throw new IOException(file + ": the token has only " + token.length() + " characters (expected: at least "
                     + MIN_LENGTH + "); delete the file and restart the gateway to generate a new token");
         }
-        return new ScrapeToken(token, tokens);
+        return new ScrapeToken(token, isApiToken);
+    }
+
+    /** Writes the file atomically, so that a crash cannot leave a truncated token. */
+    private static void generate(Path file, SecureRandom random) throws IOException {
+        byte[] secret = new byte[RANDOM_BYTES];
+        random.nextBytes(secret);
+        Path draft = file.resolveSibling("." + FILE + ".draft");
+        Files.deleteIfExists(draft);
+        Files.createFile(draft, OwnerOnly.file());
+        Files.writeString(draft, Base64.getUrlEncoder().withoutPadding().encodeToString(secret) + "\n");
+        DurableFiles.force(draft);
+        DurableFiles.replace(draft, file);
     }
 
     /**
      * Returns whether the {@code Authorization} header contains either the token from the {@code metrics-token} file or
      * an API token that has access to all namespaces.
      */
-    public boolean accepts(@Nullable String authorization) {
+    boolean accepts(@Nullable String authorization) {
         return BearerHeader.token(authorization)
                 .filter(presented -> MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8))
-                        || isForAllNamespaces(presented))
-                .isPresent();
-    }
-
-    private boolean isForAllNamespaces(String presented) {
-        return tokens.find(presented)
-                .filter(found -> found.access().everywhere() != null)
+                        || isApiToken.test(presented))
                 .isPresent();
     }
 }

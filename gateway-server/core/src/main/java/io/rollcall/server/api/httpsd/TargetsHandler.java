@@ -1,7 +1,5 @@
-package io.rollcall.adminui.httpsd;
+package io.rollcall.server.api.httpsd;
 
-import io.rollcall.adminui.HttpSdBackend;
-import io.rollcall.adminui.ThreadMonitor;
 import io.rollcall.https.ClientIdentityTracker;
 import io.rollcall.https.SecurityHeaders;
 import java.nio.ByteBuffer;
@@ -10,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
@@ -34,18 +33,18 @@ final class TargetsHandler<C> extends Handler.Abstract {
 
     private final ClientIdentityTracker<C> clients;
     private final HttpSdBackend<C> backend;
-    private final ThreadMonitor threadMonitor;
+    private final Consumer<Error> onError;
 
-    TargetsHandler(ClientIdentityTracker<C> clients, HttpSdBackend<C> backend, ThreadMonitor threadMonitor) {
+    TargetsHandler(ClientIdentityTracker<C> clients, HttpSdBackend<C> backend, Consumer<Error> onError) {
         this.clients = clients;
         this.backend = backend;
-        this.threadMonitor = threadMonitor;
+        this.onError = onError;
     }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
         SecurityHeaders.forEach(Request.getServerName(request), response.getHeaders()::put);
-        ResponseWriter writer = new ResponseWriter(request, response, callback, threadMonitor);
+        ResponseWriter writer = new ResponseWriter(request, response, callback, onError);
         if (!PATH.equals(Request.getPathInContext(request))) {
             writer.refuse(HttpStatus.NOT_FOUND_404, "unknown path; targets are served at " + PATH, Duration.ZERO);
         } else if (!HttpMethod.GET.is(request.getMethod()) && !HttpMethod.HEAD.is(request.getMethod())) {
@@ -81,7 +80,7 @@ final class TargetsHandler<C> extends Handler.Abstract {
     }
 
     /** Writes the response to one request. */
-    private record ResponseWriter(Request request, Response response, Callback callback, ThreadMonitor threadMonitor)
+    private record ResponseWriter(Request request, Response response, Callback callback, Consumer<Error> onError)
             implements HttpSdBackend.Reply {
         @Override
         public void targets(ByteBuffer json, Runnable onSent) {
@@ -107,7 +106,7 @@ final class TargetsHandler<C> extends Handler.Abstract {
         @Override
         public void failed(Throwable thrown) {
             if (thrown instanceof Error error) {
-                threadMonitor.requestFailed(error);
+                onError.accept(error);
             }
             log.error("An http_sd request failed", thrown);
             refuse(

@@ -1,39 +1,52 @@
-package io.rollcall.adminui.health;
+package io.rollcall.server.ops.health;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HttpStatus;
-import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.https.MonitoringEndpoint;
+import io.rollcall.https.limits.Caller;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /livez} and {@code /readyz}. A GET or HEAD request from any client returns 200 or 503 with a short
- * text.
+ * Serves {@code /livez} and {@code /readyz} on the console port. A GET or HEAD request from any client returns 200 or
+ * 503 with a short text.
  *
  * <p>The probes require no credentials, so their responses contain no details about the gateway. A probe's connection
  * is subject to the connection limits for unauthenticated clients.
  */
-public final class HealthProbes {
+public final class HealthProbes implements MonitoringEndpoint {
     /** The liveness probe. Status 503 means that the gateway should be restarted. */
-    public static final String LIVE = "/livez";
+    private static final String LIVE = "/livez";
 
     /** The readiness probe. Status 503 means that new connections should go to another gateway. */
-    public static final String READY = "/readyz";
+    private static final String READY = "/readyz";
 
-    /** The probe paths, which do not require a session. */
-    public static final Set<String> PATHS = Set.of(LIVE, READY);
+    private final BooleanSupplier isLive;
+    private final BooleanSupplier isReady;
 
-    private final ConsoleBackend backend;
-
-    public HealthProbes(ConsoleBackend backend) {
-        this.backend = backend;
+    public HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady) {
+        this.isLive = isLive;
+        this.isReady = isReady;
     }
 
+    @Override
+    public Set<String> paths() {
+        return Set.of(LIVE, READY);
+    }
+
+    @Override
+    public Optional<Caller> caller(@Nullable String authorization) {
+        return Optional.of(Caller.PROBE);
+    }
+
+    @Override
     public void register(RoutesConfig routes) {
-        register(routes, LIVE, ctx -> respond(ctx, backend::isLive, "not live"));
-        register(routes, READY, ctx -> respond(ctx, backend::isReady, "not ready"));
+        register(routes, LIVE, ctx -> respond(ctx, isLive, "not live"));
+        register(routes, READY, ctx -> respond(ctx, isReady, "not ready"));
     }
 
     /** Registers the handler for both GET and HEAD, because Javalin's default HEAD handler always returns 200. */

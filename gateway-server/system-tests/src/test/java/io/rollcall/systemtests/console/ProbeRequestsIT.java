@@ -1,38 +1,38 @@
-package io.rollcall.adminui;
+package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.adminui.AdminConsole.Monitoring;
+import io.rollcall.adminui.Browser;
+import io.rollcall.adminui.ConsoleTest;
+import io.rollcall.adminui.RawHttpClient;
 import io.rollcall.adminui.RawHttpClient.Response;
+import io.rollcall.https.limits.Caller;
+import io.rollcall.server.ops.health.HealthProbes;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code /livez} and {@code /readyz} with the requests that load balancers and orchestrators send. */
-class HealthProbesTest {
-    @TempDir
-    private Path directory;
-
-    private ConsoleFixture fixture;
+class ProbeRequestsIT extends ConsoleTest {
+    private volatile boolean isLive = true;
+    private volatile boolean isReady = true;
+    private final HealthProbes probes = new HealthProbes(() -> isLive, () -> isReady);
     private RawHttpClient prober;
 
-    @BeforeEach
-    void start() throws IOException, GeneralSecurityException {
-        fixture = new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200));
-        prober = new RawHttpClient(fixture.certificates, fixture.console.port());
+    @Override
+    protected Monitoring monitoring() {
+        return apiTokens -> List.of(probes);
     }
 
-    @AfterEach
-    void stop() {
-        fixture.close();
+    @BeforeEach
+    void createProber() {
+        prober = new RawHttpClient(fixture.certificates, fixture.console.port());
     }
 
     /**
@@ -67,14 +67,14 @@ class HealthProbesTest {
 
     @Test
     void aGatewayThatIsNotReady_isLive() throws IOException {
-        fixture.backend.isReady = false;
+        isReady = false;
         assertResponse("/livez", 200, "ok\n");
         assertResponse("/readyz", 503, "not ready\n");
     }
 
     @Test
     void gatewayThatIsNotLive_returns503() throws IOException {
-        fixture.backend.isLive = false;
+        isLive = false;
         assertResponse("/livez", 503, "not live\n");
     }
 
@@ -117,5 +117,24 @@ class HealthProbesTest {
         assertThat(browser.get("/account").statusCode())
                 .as("the session has been idle for 40 minutes")
                 .isEqualTo(303);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"OPTIONS", "TRACE", "POST", "PUT", "PATCH", "DELETE", "QUERY", "CONNECT", "PROPFIND", "X"})
+    void otherMethods_areRefused(String method) throws IOException {
+        for (String path : List.of("/livez", "/readyz")) {
+            Response response = prober.request(method, path, "Content-Length: 0");
+            assertThat(response.status()).as("%s %s", method, path).isBetween(400, 499);
+            assertThat(response.headers())
+                    .containsEntry("cache-control", "no-store")
+                    .containsKey("content-security-policy")
+                    .doesNotContainKeys("server", "allow");
+        }
+    }
+
+    @Test
+    void i4_probes_useReservedCapacity_butStayUnauthenticated() {
+        assertThat(probes.caller("Bearer anything")).hasValue(Caller.PROBE);
+        assertThat(Caller.PROBE.isAuthenticated()).isFalse();
     }
 }

@@ -1,4 +1,4 @@
-package io.rollcall.adminui;
+package io.rollcall.server.api.httpsd;
 
 import io.rollcall.https.ClientCertificates;
 import java.net.SocketAddress;

@@ -1,13 +1,17 @@
-package io.rollcall.adminui;
+package io.rollcall.systemtests.api;
 
 import static io.rollcall.adminui.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.adminui.HttpSdBackend.Reply;
-import io.rollcall.adminui.HttpSdBackend.Request;
-import io.rollcall.adminui.httpsd.HttpSdServer;
+import io.rollcall.adminui.Certificates;
+import io.rollcall.adminui.StalledClient;
+import io.rollcall.adminui.Waiting;
 import io.rollcall.https.ClientCertificates;
+import io.rollcall.server.api.httpsd.HttpSdBackend;
+import io.rollcall.server.api.httpsd.HttpSdBackend.Reply;
+import io.rollcall.server.api.httpsd.HttpSdBackend.Request;
+import io.rollcall.server.api.httpsd.HttpSdServer;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.net.SocketAddress;
@@ -41,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the Prometheus HTTP service discovery (http_sd) server over TLS. The server is backed by a fake gateway, so
  * each test controls the gateway's replies.
  */
-class HttpSdServerTest {
+class HttpSdServerIT {
     private static final String PATH = "/sd/v1/targets";
 
     @TempDir
@@ -56,7 +60,7 @@ class HttpSdServerTest {
      * identifies each client by the client's socket address.
      */
     private static final class FakeGateway extends X509ExtendedTrustManager
-            implements ClientCertificates<SocketAddress>, HttpSdBackend<SocketAddress>, ThreadMonitor {
+            implements ClientCertificates<SocketAddress>, HttpSdBackend<SocketAddress> {
         private final List<String> events = new CopyOnWriteArrayList<>();
         private final Map<SocketAddress, Runnable> disconnectors = new ConcurrentHashMap<>();
         private volatile Consumer<Reply> responder = reply -> {};
@@ -127,24 +131,20 @@ class HttpSdServerTest {
         public X509Certificate[] getAcceptedIssuers() {
             return new X509Certificate[0];
         }
-
-        @Override
-        public void heartbeat() {}
-
-        @Override
-        public void failed(Throwable thrown) {}
-
-        @Override
-        public void requestFailed(Error error) {
-            events.add("error: " + error.getMessage());
-        }
     }
 
     @BeforeAll
     static void start() throws IOException, GeneralSecurityException {
         certificates = Certificates.writeTo(directory, "EC");
         server = HttpSdServer.start(
-                "localhost", 0, List.of(), certificates.chain(), certificates.key(), gateway, gateway, gateway);
+                "localhost",
+                0,
+                List.of(),
+                certificates.chain(),
+                certificates.key(),
+                gateway,
+                gateway,
+                error -> gateway.events.add("error: " + error.getMessage()));
     }
 
     @AfterAll

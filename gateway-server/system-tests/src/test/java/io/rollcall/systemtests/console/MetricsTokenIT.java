@@ -1,0 +1,152 @@
+package io.rollcall.systemtests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.adminui.AdminConsole.Monitoring;
+import io.rollcall.adminui.Browser;
+import io.rollcall.adminui.ConsoleTest;
+import io.rollcall.adminui.RawHttpClient;
+import io.rollcall.adminui.RawHttpClient.Response;
+import io.rollcall.https.limits.Caller;
+import io.rollcall.server.ops.metrics.MetricsEndpoint;
+import io.rollcall.server.ops.metrics.ScrapeToken;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests that {@code /metrics} requires a bearer token. The token must be either the one that the gateway writes to its
+ * {@code metrics-token} file, or an API token that has access to all namespaces.
+ */
+class MetricsTokenIT extends ConsoleTest {
+    private MetricsEndpoint endpoint;
+
+    @Override
+    protected Monitoring monitoring() {
+        return apiTokens -> {
+            ScrapeToken token =
+                    ScrapeToken.open(directory.resolve("data"), apiTokens::isValidForAllNamespaces, new SecureRandom());
+            endpoint = new MetricsEndpoint(() -> "nodes 3\n", token, apiTokens::recordFailure);
+            return List.of(endpoint);
+        };
+    }
+
+    private String token() throws IOException {
+        return Files.readString(fixture.data.resolve("metrics-token")).strip();
+    }
+
+    private HttpResponse<String> scrape(String authorization) {
+        return fixture.newBrowser().get("/metrics", "Authorization", authorization);
+    }
+
+    @Test
+    void scrapeToken_grantsAccessToMetrics() throws IOException {
+        HttpResponse<String> response = scrape("Bearer " + token());
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type"))
+                .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain"));
+        assertThat(response.body()).isEqualTo("nodes 3\n");
+    }
+
+    @Test
+    void requestWithoutTheToken_isRefused_evenForAnAdministrator() throws IOException {
+        for (HttpResponse<String> response : List.of(
+                fixture.newBrowser().get("/metrics"),
+                scrape("Bearer " + token() + "x"),
+                scrape("Basic " + token()),
+                fixture.signedIn().get("/metrics"))) {
+            assertThat(response.statusCode()).isEqualTo(401);
+            assertThat(response.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
+            assertThat(response.body()).doesNotContain("nodes").doesNotContain(token());
+        }
+    }
+
+    /**
+     * The metrics endpoint also accepts API tokens, so that Prometheus can scrape a whole gateway cluster with one
+     * credential. An API token is valid on every gateway, whereas each gateway has its own metrics-token file.
+     */
+    @Test
+    void apiToken_isAccepted_onlyIfItCoversAllNamespaces() throws Exception {
+        assertThat(scrape("Bearer " + fixture.createToken("prometheus", "viewer"))
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(scrape("Bearer " + fixture.createToken("tenant", "administrator", "alpha"))
+                        .statusCode())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void tokenFile_isOwnerOnly_andSurvivesARestart() throws Exception {
+        String token = token();
+        assertThat(token).hasSizeGreaterThanOrEqualTo(43);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(fixture.data.resolve("metrics-token"))))
+                .isEqualTo("rw-------");
+        restart();
+        assertThat(token()).isEqualTo(token);
+    }
+
+    @Test
+    void invalidTokens_areCountedPerAddress_andDelayNoValidToken() throws IOException {
+        String valid = "Bearer " + fixture.createToken("job", "viewer");
+        Browser client = fixture.newBrowser();
+        for (int guess = 1; guess <= 22; guess++) {
+            String path = guess % 2 == 0 ? "/metrics" : "/api/v1/namespaces";
+            assertThat(client.get(path, "Authorization", "Bearer guess").statusCode())
+                    .isEqualTo(guess <= 20 ? 401 : 429);
+            assertThat(client.get(path, "Authorization", valid).statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void metrics_requireTheToken_forHeadRequestsToo() throws IOException {
+        RawHttpClient rawClient = new RawHttpClient(fixture.certificates, fixture.console.port());
+        assertThat(rawClient.request("HEAD", "/metrics").status()).isEqualTo(401);
+        String token = token();
+        Response head = rawClient.request("HEAD", "/metrics", "Authorization: Bearer " + token);
+        assertThat(head.status()).isEqualTo(200);
+        assertThat(head.body()).isEmpty();
+        assertThat(rawClient
+                        .request("GET", "/metrics", "Authorization: Bearer " + token)
+                        .body())
+                .isEqualTo("nodes 3\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GET",
+                "HEAD",
+                "OPTIONS",
+                "TRACE",
+                "POST",
+                "PUT",
+                "PATCH",
+                "DELETE",
+                "QUERY",
+                "CONNECT",
+                "PROPFIND",
+                "X"
+            })
+    void everyMethod_requiresTheToken(String method) throws IOException {
+        Response response = new RawHttpClient(fixture.certificates, fixture.console.port())
+                .request(method, "/metrics", "Content-Length: 0");
+        assertThat(response.status()).isBetween(400, 499);
+        assertThat(response.headers())
+                .containsEntry("cache-control", "no-store")
+                .containsKey("content-security-policy")
+                .doesNotContainKeys("server", "allow");
+    }
+
+    @Test
+    void i4_onlyARequestWithTheToken_usesReservedCapacity() throws IOException {
+        assertThat(endpoint.caller("Bearer " + token())).hasValue(Caller.METRICS);
+        assertThat(endpoint.caller("Bearer guess")).isEmpty();
+        assertThat(endpoint.caller(null)).isEmpty();
+    }
+}
