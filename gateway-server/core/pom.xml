@@ -206,6 +206,13 @@
       <dependencies>
         <dependency>
           <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-https</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.rollcall</groupId>
           <artifactId>rollcall-certs-dev</artifactId>
           <scope>test</scope>
         </dependency>

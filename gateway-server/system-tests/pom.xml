@@ -40,6 +40,13 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-https</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
       <artifactId>rollcall-records</artifactId>
     </dependency>
     <dependency>

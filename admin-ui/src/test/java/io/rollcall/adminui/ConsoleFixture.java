@@ -10,6 +10,7 @@ import io.rollcall.adminui.live.LiveTimings;
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
+import io.rollcall.https.TestTicker;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.StoredRecords;

@@ -9,6 +9,7 @@ import io.rollcall.https.ClientLimits;
 import io.rollcall.https.HttpsConnector;
 import io.rollcall.https.HttpsServer;
 import io.rollcall.https.PemIdentity;
+import io.rollcall.https.TestTicker;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.net.Network;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.rollcall.adminui.signin;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.https.limits.TokenBuckets;
 import java.time.Duration;
 
 /**
@@ -22,36 +24,35 @@ final class OidcLimiter {
     private static final int MAX_NETWORKS = 10_000;
 
     private final Ticker ticker;
-    private final Cache<String, TokenBucket> networks;
+    private final Cache<String, Bucket> networks;
     private final Cache<String, Boolean> knownNetworks;
-    private final TokenBucket unknownNetworks;
+    private final Bucket unknownNetworks;
 
     OidcLimiter(Ticker ticker) {
         this.ticker = ticker;
         this.networks = Caffeine.newBuilder().maximumSize(MAX_NETWORKS).build();
         this.knownNetworks = Caffeine.newBuilder().maximumSize(MAX_NETWORKS).build();
-        this.unknownNetworks = new TokenBucket(200, Duration.ofMillis(500), ticker.read());
+        this.unknownNetworks = TokenBuckets.of(200, 2, Duration.ofSeconds(1), ticker);
     }
 
     /** Returns whether a request may proceed. The request counts as a failure until {@link #refund} is called. */
     synchronized boolean tryAcquire(String network) {
-        long now = ticker.read();
-        TokenBucket own = bucket(network);
-        if (!own.tryAcquire(now)) {
+        Bucket own = bucket(network);
+        if (!own.tryConsume(1)) {
             return false;
         }
-        if (isKnown(network) || unknownNetworks.tryAcquire(now)) {
+        if (isKnown(network) || unknownNetworks.tryConsume(1)) {
             return true;
         }
-        own.refund();
+        own.addTokens(1);
         return false;
     }
 
     /** Returns the permit of a request that has succeeded. Earlier failures still count. */
     synchronized void refund(String network) {
-        bucket(network).refund();
+        bucket(network).addTokens(1);
         if (!isKnown(network)) {
-            unknownNetworks.refund();
+            unknownNetworks.addTokens(1);
         }
     }
 
@@ -65,8 +66,7 @@ final class OidcLimiter {
         return knownNetworks.getIfPresent(network) != null;
     }
 
-    private TokenBucket bucket(String network) {
-        long now = ticker.read();
-        return networks.get(network, key -> new TokenBucket(20, Duration.ofSeconds(1), now));
+    private Bucket bucket(String network) {
+        return networks.get(network, key -> TokenBuckets.of(20, 1, Duration.ofSeconds(1), ticker));
     }
 }

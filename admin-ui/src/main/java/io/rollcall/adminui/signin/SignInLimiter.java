@@ -3,6 +3,8 @@ package io.rollcall.adminui.signin;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.https.limits.TokenBuckets;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -44,8 +46,8 @@ final class SignInLimiter {
     private final FailureCounter networkFailures;
     private final Cache<String, Long> reservations;
     private final Cache<String, Boolean> knownClients;
-    private final TokenBucket firstAttempts;
-    private final TokenBucket retryAttempts;
+    private final Bucket firstAttempts;
+    private final Bucket retryAttempts;
 
     /**
      * The source and target of a sign-in attempt.
@@ -66,8 +68,8 @@ final class SignInLimiter {
         this.networkFailures = new FailureCounter(ticker, FREE_ATTEMPTS_PER_NETWORK);
         this.reservations = newCache(ticker, MAX_RESERVATIONS, RESERVATION_RETENTION);
         this.knownClients = newCache(ticker, MAX_KNOWN_CLIENTS, KNOWN_CLIENT_RETENTION);
-        this.firstAttempts = new TokenBucket(500, Duration.ofSeconds(1), ticker.read());
-        this.retryAttempts = new TokenBucket(50, Duration.ofSeconds(2), ticker.read());
+        this.firstAttempts = TokenBuckets.of(500, 1, Duration.ofSeconds(1), ticker);
+        this.retryAttempts = TokenBuckets.of(50, 1, Duration.ofSeconds(2), ticker);
     }
 
     /**
@@ -83,7 +85,7 @@ final class SignInLimiter {
 
     private Optional<Duration> attemptFromUnknown(String network) {
         return networkFailures.delay(network).or(() -> {
-            TokenBucket bucket = networkFailures.count(network) == 0 ? firstAttempts : retryAttempts;
+            Bucket bucket = networkFailures.count(network) == 0 ? firstAttempts : retryAttempts;
             long wait = delayForSharedBucket(network, bucket, ticker.read());
             return wait > 0 ? Optional.of(Duration.ofNanos(wait)) : networkFailures.attempt(network);
         });
@@ -95,9 +97,9 @@ final class SignInLimiter {
      * seconds from now. That attempt needs no permit from the bucket, so other networks cannot delay the attempt
      * further.
      */
-    private long delayForSharedBucket(String network, TokenBucket bucket, long now) {
+    private long delayForSharedBucket(String network, Bucket bucket, long now) {
         Long reservedTime = reservations.getIfPresent(network);
-        if (reservedTime == null && bucket.tryAcquire(now)) {
+        if (reservedTime == null && bucket.tryConsume(1)) {
             return 0;
         }
         if (reservedTime == null) {

@@ -2,8 +2,8 @@ package io.rollcall.adminui.signin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.TestTicker;
 import io.rollcall.adminui.signin.SignInLimiter.Client;
+import io.rollcall.https.TestTicker;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

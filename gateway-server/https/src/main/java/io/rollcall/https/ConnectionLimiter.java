@@ -1,8 +1,10 @@
 package io.rollcall.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.SharedPool;
+import io.rollcall.https.limits.TokenBuckets;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -49,7 +51,7 @@ final class ConnectionLimiter implements Connection.Listener {
     private final UntrustedConnections untrusted;
 
     private long closedCount;
-    private long lastLogTime;
+    private final Bucket logLines;
 
     ConnectionLimiter(ClientLimits limits, Ticker ticker) {
         this.limits = limits;
@@ -57,7 +59,7 @@ final class ConnectionLimiter implements Connection.Listener {
                 new SharedPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_NAMESPACE, limits.maxTrusted());
         this.untrusted = new UntrustedConnections(limits);
         this.ticker = ticker;
-        this.lastLogTime = ticker.read() - LOG_INTERVAL.toNanos();
+        this.logLines = TokenBuckets.oncePer(LOG_INTERVAL, ticker);
     }
 
     /**
@@ -176,13 +178,10 @@ final class ConnectionLimiter implements Connection.Listener {
         client.close();
         long closedSoFar;
         synchronized (this) {
-            closedCount++;
-            long now = ticker.read();
-            if (now - lastLogTime < LOG_INTERVAL.toNanos()) {
-                return;
-            }
-            lastLogTime = now;
-            closedSoFar = closedCount;
+            closedSoFar = ++closedCount;
+        }
+        if (!logLines.tryConsume(1)) {
+            return;
         }
         log.warn(
                 "Closed an HTTPS connection from {} because it timed out or exceeded the connection limit"

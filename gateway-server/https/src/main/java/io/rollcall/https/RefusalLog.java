@@ -1,8 +1,11 @@
 package io.rollcall.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
 import io.rollcall.https.limits.Caller;
+import io.rollcall.https.limits.TokenBuckets;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,27 +15,20 @@ final class RefusalLog {
     private static final Logger log = LoggerFactory.getLogger(RefusalLog.class);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    private final Ticker ticker;
-    private long count;
-    private long nextLogTime;
+    private final AtomicLong count = new AtomicLong();
+    private final Bucket lines;
 
     RefusalLog(Ticker ticker) {
-        this.ticker = ticker;
-        this.nextLogTime = ticker.read();
+        this.lines = TokenBuckets.oncePer(INTERVAL, ticker);
     }
 
     void requestCompleted(Caller caller, int status) {
         if (status != HttpStatus.TOO_MANY_REQUESTS_429 || !caller.isAuthenticated()) {
             return;
         }
-        long countSoFar;
-        synchronized (this) {
-            countSoFar = ++count;
-            long now = ticker.read();
-            if (now - nextLogTime < 0) {
-                return;
-            }
-            nextLogTime = now + INTERVAL.toNanos();
+        long countSoFar = count.incrementAndGet();
+        if (!lines.tryConsume(1)) {
+            return;
         }
         log.warn(
                 "Refused an HTTPS request from {} because the user or the namespace exceeded a limit"

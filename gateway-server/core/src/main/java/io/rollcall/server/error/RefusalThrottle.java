@@ -1,9 +1,11 @@
 package io.rollcall.server.error;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.rollcall.https.limits.TokenBuckets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +34,7 @@ public final class RefusalThrottle {
     static final int PER_SECOND = 300;
 
     static final int BURST = 500;
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
+    private static final Duration INTERVAL = Duration.ofSeconds(1).dividedBy(PER_SECOND);
     private static final long MAX_DELAY_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
@@ -56,7 +58,7 @@ public final class RefusalThrottle {
     private final Function<Attributes, Object> tenant;
     private final Ticker ticker;
     private final Scheduler delayScheduler;
-    private final Map<Object, LeakyBucket> buckets = new ConcurrentHashMap<>();
+    private final Map<Object, Bucket> buckets = new ConcurrentHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
     /** Runs a task on another thread after a delay. */
@@ -88,27 +90,6 @@ public final class RefusalThrottle {
     }
 
     /**
-     * A leaky bucket that computes how long to delay a tenant's next refusal. The bucket stores only the time at which
-     * that refusal is due.
-     */
-    private static final class LeakyBucket {
-        private long next;
-
-        LeakyBucket(long now) {
-            next = now - BURST * INTERVAL_NANOS;
-        }
-
-        synchronized long reserve(long now) {
-            long due = Math.max(next, now - BURST * INTERVAL_NANOS);
-            if (due - now > MAX_DELAY_NANOS) {
-                return MAX_DELAY_NANOS;
-            }
-            next = due + INTERVAL_NANOS;
-            return Math.max(0, due - now);
-        }
-    }
-
-    /**
      * Runs {@code action}, which closes a refused call. Delays the action if the connection's tenant has exceeded the
      * refusal rate.
      */
@@ -123,9 +104,7 @@ public final class RefusalThrottle {
      *     returns for the tenant's connections.
      */
     public void throttle(Object tenantKey, Runnable action) {
-        long now = ticker.read();
-        long wait =
-                buckets.computeIfAbsent(tenantKey, key -> new LeakyBucket(now)).reserve(now);
+        long wait = reserve(tenantKey);
         Deadline deadline = Context.current().getDeadline();
         long remaining = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         if (remaining >= MIN_DEADLINE_NANOS) {
@@ -136,6 +115,18 @@ public final class RefusalThrottle {
         } else {
             runLater(action, wait);
         }
+    }
+
+    /** Reserves a token for the tenant's next refusal, and returns the nanoseconds until that token is available. */
+    private long reserve(Object tenantKey) {
+        // The extra token is for the first refusal after the burst, which is due immediately.
+        Bucket bucket = buckets.computeIfAbsent(tenantKey, key -> TokenBuckets.of(BURST + 1, 1, INTERVAL, ticker));
+        long wait = bucket.consumeIgnoringRateLimits(1);
+        if (wait > MAX_DELAY_NANOS) {
+            bucket.addTokens(1); // Limit the debt, so that the delays stop soon after a flood does.
+            return MAX_DELAY_NANOS;
+        }
+        return wait;
     }
 
     private void runLater(Runnable action, long wait) {

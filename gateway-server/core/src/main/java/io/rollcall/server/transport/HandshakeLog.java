@@ -1,12 +1,15 @@
 package io.rollcall.server.transport;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.https.limits.TokenBuckets;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.PresentedCertificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,16 +21,12 @@ import org.slf4j.LoggerFactory;
  */
 final class HandshakeLog {
     private static final Logger log = LoggerFactory.getLogger(HandshakeLog.class);
-    private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Ticker ticker;
-    private final Map<Reason, Window> windows = new ConcurrentHashMap<>();
+    private final Map<Reason, Throttle> throttles = new ConcurrentHashMap<>();
 
-    private static final class Window {
-        private boolean hasLogged;
-        private long lastLoggedNanos;
-        private long suppressed;
-    }
+    private record Throttle(Bucket lines, AtomicLong suppressed) {}
 
     HandshakeLog(Ticker ticker) {
         this.ticker = ticker;
@@ -39,20 +38,13 @@ final class HandshakeLog {
             log.debug("TLS handshake failed: {}", format(failure, 0));
             return;
         }
-        Window window = windows.computeIfAbsent(failure.reason(), reason -> new Window());
-        long suppressed;
-        synchronized (window) {
-            long now = ticker.read();
-            if (window.hasLogged && now - window.lastLoggedNanos < WINDOW_NANOS) {
-                window.suppressed++;
-                return;
-            }
-            window.hasLogged = true;
-            window.lastLoggedNanos = now;
-            suppressed = window.suppressed;
-            window.suppressed = 0;
+        Throttle throttle = throttles.computeIfAbsent(
+                failure.reason(), reason -> new Throttle(TokenBuckets.oncePer(INTERVAL, ticker), new AtomicLong()));
+        if (throttle.lines.tryConsume(1)) {
+            log.info("TLS handshake failed: {}", format(failure, throttle.suppressed.getAndSet(0)));
+        } else {
+            throttle.suppressed.incrementAndGet();
         }
-        log.info("TLS handshake failed: {}", format(failure, suppressed));
     }
 
     private static String format(HandshakeFailure failure, long suppressed) {

@@ -3,9 +3,9 @@ package io.rollcall.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.AuditEnd;
-import io.rollcall.server.testing.TestTicker;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,6 +3,7 @@ package io.rollcall.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
@@ -10,7 +11,6 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;

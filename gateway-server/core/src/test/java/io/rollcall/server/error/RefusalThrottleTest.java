@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.rollcall.server.testing.TestTicker;
+import io.rollcall.https.TestTicker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +69,15 @@ class RefusalThrottleTest {
                 .hasSizeGreaterThan(5_000)
                 .allMatch(wait -> wait <= 10_000)
                 .contains(10_000L);
+    }
+
+    @Test
+    void theDelays_stopTenSecondsAfterAFlood() {
+        refuse(ALPHA, 10_000);
+        sent = 0;
+        ticker.advance(Duration.ofMillis(10_010));
+        refuse(ALPHA, 1);
+        assertThat(sent).isEqualTo(1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.rollcall.server.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -15,7 +16,6 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.rollcall.server.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.testing.TestTicker;
+import io.rollcall.https.TestTicker;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

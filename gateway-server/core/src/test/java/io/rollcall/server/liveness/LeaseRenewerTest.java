@@ -3,12 +3,12 @@ package io.rollcall.server.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.liveness.LeaseRenewer.Renewal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
-import io.rollcall.server.testing.TestTicker;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.rollcall.server.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
@@ -13,7 +14,6 @@ import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

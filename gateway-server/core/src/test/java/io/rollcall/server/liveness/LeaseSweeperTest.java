@@ -4,6 +4,7 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
@@ -16,7 +17,6 @@ import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.Eventually;
 import io.rollcall.server.testing.FakeRegistryStore;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

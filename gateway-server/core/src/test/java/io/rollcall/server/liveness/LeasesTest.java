@@ -3,6 +3,7 @@ package io.rollcall.server.liveness;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -14,7 +15,6 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.testing.TestOwnership;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.rollcall.server.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.config.TestSettings;
@@ -12,7 +13,6 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
-import io.rollcall.server.testing.TestTicker;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;

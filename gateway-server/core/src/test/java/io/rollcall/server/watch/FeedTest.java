@@ -3,11 +3,11 @@ package io.rollcall.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.api.watch.DeferredSubscription;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.Ownership;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;

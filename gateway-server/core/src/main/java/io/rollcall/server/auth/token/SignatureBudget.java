@@ -1,8 +1,11 @@
 package io.rollcall.server.auth.token;
 
+import io.github.bucket4j.Bucket;
+import io.rollcall.https.limits.TokenBuckets;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Limits how many token signatures the clients of one namespace can make the gateway verify (I4). Verification runs on
@@ -14,12 +17,15 @@ import java.time.Duration;
 final class SignatureBudget {
     static final int BURST = 250;
 
-    private static final long MILLIS_PER_TOKEN = 20;
+    private static final Duration REFILL_INTERVAL = Duration.ofMillis(20);
     private static final long FREE_INTERVAL_MILLIS = Duration.ofSeconds(30).toMillis();
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    private long creditMillis = BURST * MILLIS_PER_TOKEN;
-    private long updatedAtMillis;
+    /** The sum of the wall clock's forward steps. A backward step would otherwise suspend the bucket's refill. */
+    private long elapsedNanos;
+
+    private long updatedAtMillis = Long.MAX_VALUE;
+    private final Bucket bucket = TokenBuckets.of(BURST, 1, REFILL_INTERVAL, () -> elapsedNanos);
 
     /** @throws RefusedException RATE_EXCEEDED if the token must not be verified now */
     synchronized void charge(TokenPresenter presenter, long nowMillis) {
@@ -28,14 +34,13 @@ final class SignatureBudget {
             presenter.lastFreeVerificationMillis = nowMillis;
             return;
         }
-        creditMillis = Math.min(BURST * MILLIS_PER_TOKEN, creditMillis + Math.max(0, nowMillis - updatedAtMillis));
+        elapsedNanos += TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - updatedAtMillis));
         updatedAtMillis = nowMillis;
-        if (creditMillis < MILLIS_PER_TOKEN) {
+        if (!bucket.tryConsume(1)) {
             throw Refusal.RATE_EXCEEDED
                     .because(
                             "this namespace's clients send too many new or invalid tokens; reuse a token until it is about to expire")
                     .retryAfter(RETRY_DELAY);
         }
-        creditMillis -= MILLIS_PER_TOKEN;
     }
 }

@@ -1,7 +1,6 @@
 package io.rollcall.server.limits.admission;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.github.bucket4j.TimeMeter;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.InternalMetadata;
@@ -31,7 +30,7 @@ import java.util.random.RandomGenerator;
 public final class AdmissionInterceptor implements ServerInterceptor {
     private final MethodTraffic traffic;
     private final NamespaceQuotas quotas;
-    private final TimeMeter time;
+    private final Ticker ticker;
     private final RandomGenerator random;
     private final int maxHeaderBytes;
     private final Map<NamespaceName, NamespaceRateLimiter> rateLimiters = new ConcurrentHashMap<>();
@@ -45,21 +44,9 @@ public final class AdmissionInterceptor implements ServerInterceptor {
             MethodTraffic traffic, NamespaceQuotas quotas, Ticker ticker, RandomGenerator random, int maxHeaderBytes) {
         this.traffic = traffic;
         this.quotas = quotas;
-        this.time = new MonotonicTimeMeter(ticker);
+        this.ticker = ticker;
         this.random = random;
         this.maxHeaderBytes = maxHeaderBytes;
-    }
-
-    private record MonotonicTimeMeter(Ticker ticker) implements TimeMeter {
-        @Override
-        public long currentTimeNanos() {
-            return ticker.read();
-        }
-
-        @Override
-        public boolean isWallClockBased() {
-            return false;
-        }
     }
 
     @Override
@@ -167,7 +154,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
                         namespace,
                         (name, old) -> old != null && old.quotas().equals(limits)
                                 ? old
-                                : new NamespaceRateLimiter(limits, time, random));
+                                : new NamespaceRateLimiter(limits, ticker, random));
     }
 
     /** Returns the current resource usage of a namespace's open calls. */

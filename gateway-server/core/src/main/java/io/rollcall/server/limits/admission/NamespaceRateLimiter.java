@@ -1,8 +1,9 @@
 package io.rollcall.server.limits.admission;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
-import io.github.bucket4j.TimeMeter;
+import io.rollcall.https.limits.TokenBuckets;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.limits.Quotas;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The rate limiters of one namespace. Each is a token bucket that holds {@value #BURST_SECONDS} seconds' worth of
- * requests, to allow for bursts such as a cluster starting up. Thread-safe and lock-free.
+ * requests, to allow for bursts such as a cluster starting up. Thread-safe.
  */
 final class NamespaceRateLimiter {
     static final int BURST_SECONDS = 5;
@@ -21,20 +22,16 @@ final class NamespaceRateLimiter {
     private final NodeRateLimiter nodeLimiter;
     private final RandomGenerator random;
 
-    NamespaceRateLimiter(Quotas quotas, TimeMeter time, RandomGenerator random) {
+    NamespaceRateLimiter(Quotas quotas, Ticker ticker, RandomGenerator random) {
         this.quotas = quotas;
-        this.writes = bucket(quotas.writeRate(), time);
-        this.reads = bucket(quotas.readRate(), time);
-        this.nodeLimiter = new NodeRateLimiter(quotas.nodeWriteRate(), time::currentTimeNanos);
+        this.writes = bucket(quotas.writeRate(), ticker);
+        this.reads = bucket(quotas.readRate(), ticker);
+        this.nodeLimiter = new NodeRateLimiter(quotas.nodeWriteRate(), ticker);
         this.random = random;
     }
 
-    private static Bucket bucket(int perSecond, TimeMeter time) {
-        return Bucket.builder()
-                .addLimit(limit ->
-                        limit.capacity((long) perSecond * BURST_SECONDS).refillGreedy(perSecond, Duration.ofSeconds(1)))
-                .withCustomTimePrecision(time)
-                .build();
+    private static Bucket bucket(int perSecond, Ticker ticker) {
+        return TokenBuckets.of((long) perSecond * BURST_SECONDS, perSecond, Duration.ofSeconds(1), ticker);
     }
 
     Quotas quotas() {

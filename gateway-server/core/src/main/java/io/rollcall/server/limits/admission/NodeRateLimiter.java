@@ -1,6 +1,9 @@
 package io.rollcall.server.limits.admission;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.ConsumptionProbe;
+import io.rollcall.https.limits.TokenBuckets;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
@@ -21,11 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class NodeRateLimiter {
     static final int BURST_SECONDS = 60;
 
-    private static final double SECOND = Duration.ofSeconds(1).toNanos();
+    private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final int perSecond;
     private final Ticker ticker;
-    private final Map<Caller, TokenBucket> buckets = new ConcurrentHashMap<>();
+    private final Map<Caller, Bucket> buckets = new ConcurrentHashMap<>();
     private final AtomicLong sweptAt;
 
     NodeRateLimiter(int perSecond, Ticker ticker) {
@@ -34,43 +37,34 @@ final class NodeRateLimiter {
         this.sweptAt = new AtomicLong(ticker.read());
     }
 
-    /** The state of a node's token bucket. {@code tokens} is the number of writes available at {@code updatedAt}. */
-    private record TokenBucket(double tokens, long updatedAt) {}
-
     /** Takes one write from the caller's token bucket. Returns a refusal if the caller has exceeded its rate limit. */
     Optional<RefusedException> tryAcquire(Caller caller) {
         if (!(caller instanceof Caller.NodeCaller)) {
             return Optional.empty();
         }
-        long now = ticker.read();
-        evictIdle(now);
-        boolean[] acquired = new boolean[1];
-        TokenBucket after = buckets.compute(caller, (node, before) -> {
-            double tokens = before == null ? capacity() : refilled(before, now);
-            acquired[0] = tokens >= 1;
-            return new TokenBucket(acquired[0] ? tokens - 1 : tokens, now);
-        });
-        if (acquired[0]) {
+        evictIdle();
+        ConsumptionProbe probe = buckets.computeIfAbsent(
+                        caller, node -> TokenBuckets.of(capacity(), perSecond, SECOND, ticker))
+                .tryConsumeAndReturnRemaining(1);
+        if (probe.isConsumed()) {
             return Optional.empty();
         }
         return Optional.of(Refusal.RATE_EXCEEDED
                 .because("this node exceeded its write rate limit of " + perSecond
                         + " per second (with bursts of up to " + capacity() + " writes); try again later")
-                .retryAfter(Duration.ofNanos((long) ((1 - after.tokens()) / perSecond * SECOND))));
+                .retryAfter(Duration.ofNanos(probe.getNanosToWaitForRefill())));
     }
 
     private long capacity() {
         return (long) perSecond * BURST_SECONDS;
     }
 
-    private double refilled(TokenBucket bucket, long now) {
-        return Math.min((double) capacity(), bucket.tokens() + (now - bucket.updatedAt()) / SECOND * perSecond);
-    }
-
-    private void evictIdle(long now) {
+    private void evictIdle() {
+        long now = ticker.read();
         long last = sweptAt.get();
-        if (now - last >= SECOND && sweptAt.compareAndSet(last, now)) {
-            buckets.values().removeIf(bucket -> refilled(bucket, now) >= capacity());
+        if (now - last >= SECOND.toNanos() && sweptAt.compareAndSet(last, now)) {
+            // A write that races with the removal may go uncounted, but only if the node still has its whole burst.
+            buckets.values().removeIf(bucket -> bucket.getAvailableTokens() >= capacity());
         }
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.server.api.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.ManualNoOwnerRetry;
 import io.rollcall.server.error.NoOwnerRetry;
@@ -18,7 +19,6 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.ManualCall;
 import io.rollcall.server.testing.TestOwnership;
-import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
@@ -11,7 +12,6 @@ import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
-import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeResponse;

@@ -3,6 +3,7 @@ package io.rollcall.server.api.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.Incarnation;
@@ -15,7 +16,6 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
-import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.BootstrapState;
 import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.LeaderState;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.TestLease;
@@ -13,7 +14,6 @@ import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
-import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.CallIdentity;
@@ -18,7 +19,6 @@ import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.ManualCall;
-import io.rollcall.server.testing.TestTicker;
 import io.rollcall.server.watch.Feed;
 import io.rollcall.server.watch.QueueingExecutor;
 import io.rollcall.v1.WatchNodesRequest;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.util.Resource;
 import com.nimbusds.jose.util.ResourceRetriever;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.testing.TestTicker;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;

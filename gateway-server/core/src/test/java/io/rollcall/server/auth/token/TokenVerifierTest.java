@@ -223,6 +223,18 @@ class TokenVerifierTest {
         assertThat(verify(validSpec, NOW.plusSeconds(1)).id()).isNotEmpty();
     }
 
+    @Test
+    void theSignatureBudget_keepsRefilling_afterTheWallClockStepsBack() {
+        SignatureBudget budget = new SignatureBudget();
+        long now = NOW.toEpochMilli();
+        for (int i = 0; i <= SignatureBudget.BURST; i++) {
+            budget.charge(presenter, now);
+        }
+        assertThatThrownBy(() -> budget.charge(presenter, now - 10_000)).hasMessageContaining("too many");
+        budget.charge(presenter, now - 9_980);
+        assertThatThrownBy(() -> budget.charge(presenter, now - 9_980)).hasMessageContaining("too many");
+    }
+
     /** During a key rotation, many nodes may send tokens with the new key before the gateway has fetched that key. */
     @Test
     void tokensWithAnUnknownKey_doNotUseUpTheSignatureBudget() {

@@ -3,9 +3,9 @@ package io.rollcall.server.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.https.TestTicker;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.RetryInfo;
-import io.github.bucket4j.TimeMeter;
 import io.grpc.protobuf.StatusProto;
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.limits.Quotas;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -30,17 +29,7 @@ class NamespaceRateLimiterTest {
             Quotas.from(TestSettings.DEFAULTS
                     .with(Setting.QUOTA_WRITE_RATE, WRITE_RATE)
                     .with(Setting.QUOTA_READ_RATE, READ_RATE)),
-            new TimeMeter() {
-                @Override
-                public long currentTimeNanos() {
-                    return ticker.read();
-                }
-
-                @Override
-                public boolean isWallClockBased() {
-                    return false;
-                }
-            },
+            ticker,
             new Random(1));
 
     private int countAdmitted(int attempts) {

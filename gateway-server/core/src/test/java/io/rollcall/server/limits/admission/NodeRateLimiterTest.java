@@ -2,12 +2,12 @@ package io.rollcall.server.limits.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.https.TestTicker;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.rollcall.server.limits.admission;
 
-import io.github.bucket4j.TimeMeter;
 import io.grpc.Context;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.TestSettings;
@@ -15,19 +14,7 @@ import java.util.Random;
  */
 public final class ReadCostProbe {
     private final NamespaceRateLimiter rates = new NamespaceRateLimiter(
-            Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_READ_RATE, 1)),
-            new TimeMeter() {
-                @Override
-                public long currentTimeNanos() {
-                    return 0;
-                }
-
-                @Override
-                public boolean isWallClockBased() {
-                    return false;
-                }
-            },
-            new Random(1));
+            Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_READ_RATE, 1)), () -> 0, new Random(1));
     private final ReadCost cost = new ReadCost(rates);
 
     public ReadCostProbe(int nodesLeft) {
