@@ -7,7 +7,6 @@ import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.QueryString;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -16,10 +15,8 @@ import java.util.Optional;
  * @param verifiedLines the range of audit log lines whose hash chain is intact, or empty if the user may not see that
  *     range
  * @param revision the sum of the revisions of all namespaces, which the browser uses to detect that the page is stale
- * @param now the time of rendering
  */
-public record EventsModel(
-        EventQuery query, EventPage page, Optional<VerifiedLines> verifiedLines, long revision, Instant now) {
+public record EventsModel(EventQuery query, EventPage page, Optional<VerifiedLines> verifiedLines, long revision) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new

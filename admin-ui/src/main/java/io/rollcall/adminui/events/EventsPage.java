@@ -40,8 +40,7 @@ public final class EventsPage {
                 query,
                 backend.reports().events(query),
                 backend.reports().verifiedLines(),
-                View.revision(backend.namespaces()),
-                clock.instant());
+                View.revision(backend.namespaces()));
         return new View(
                 "Events",
                 "events",

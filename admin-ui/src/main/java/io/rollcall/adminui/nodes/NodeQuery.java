@@ -4,7 +4,6 @@ import io.javalin.http.BadRequestResponse;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.QueryString;
-import java.util.Optional;
 
 /**
  * The filter, sort order and page of a node list, as given in a query string.
@@ -19,11 +18,6 @@ import java.util.Optional;
 public record NodeQuery(NodeFilter filter, NodeOrder order, boolean descending, int page, int size) {
     static final int DEFAULT_PAGE_SIZE = 100;
     static final int MAX_PAGE_SIZE = 1_000;
-
-    /** Returns the default query: no filter, ordered by id, first page. */
-    public static NodeQuery all() {
-        return new NodeQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, DEFAULT_PAGE_SIZE);
-    }
 
     /** @throws BadRequestResponse if a parameter is invalid; the message names the parameter */
     public static NodeQuery of(Parameters parameters) {
@@ -50,12 +44,8 @@ public record NodeQuery(NodeFilter filter, NodeOrder order, boolean descending, 
         return new NodeQuery(filter, column, column == order && !descending, 1, size);
     }
 
-    public NodeQuery withState(Optional<NodeState> state) {
-        return new NodeQuery(new NodeFilter(state, filter.capability(), filter.text()), order, descending, 1, size);
-    }
-
     /**
-     * Returns the query string with its leading question mark, or an empty string if this query equals {@link #all}.
+     * Returns the query string with its leading question mark, or an empty string if the query has only defaults.
      */
     public String queryString() {
         return new QueryString()

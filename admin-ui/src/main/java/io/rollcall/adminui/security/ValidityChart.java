@@ -22,13 +22,7 @@ public record ValidityChart(List<Bar> bars, long today, Duration ahead) {
     private static final Duration MIN_WARNING_PERIOD = Duration.ofDays(7);
 
     /** @param state {@code expired}, {@code expiring} or {@code valid} */
-    public record Bar(
-            CertificateValidity certificate,
-            long from,
-            long until,
-            boolean isCutOff,
-            String state,
-            Duration remaining) {}
+    public record Bar(CertificateValidity certificate, long from, long until, String state, Duration remaining) {}
 
     static ValidityChart of(List<CertificateValidity> certificates, Instant now) {
         Duration ahead = certificates.stream()
@@ -42,7 +36,6 @@ public record ValidityChart(List<Bar> bars, long today, Duration ahead) {
                     certificate,
                     position(Duration.between(now, certificate.validFrom()), horizon),
                     position(remaining, horizon),
-                    remaining.compareTo(horizon) > 0,
                     state(certificate, remaining),
                     remaining));
         }

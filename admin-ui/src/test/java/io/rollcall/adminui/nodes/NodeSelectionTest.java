@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class NodeSelectionTest {
+    private static final NodeQuery DEFAULT_QUERY =
+            new NodeQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, NodeQuery.DEFAULT_PAGE_SIZE);
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
     private static final List<NodeView> NODES = List.of(
             node(3, "10.0.0.9", NodeState.ACTIVE, 4, List.of("voter"), Map.of("zone", "North")),
@@ -49,20 +51,19 @@ class NodeSelectionTest {
         List<NodeView> many = IntStream.rangeClosed(1, 250)
                 .mapToObj(id -> node(id, "10.0.0.1", NodeState.ACTIVE, 1, List.of(), Map.of()))
                 .toList();
-        NodeSelection last = NodeSelection.of(many, NodeQuery.all().onPage(9));
+        NodeSelection last = NodeSelection.of(many, DEFAULT_QUERY.onPage(9));
         assertThat(last.query().page()).isEqualTo(3);
         assertThat(last.rows()).hasSize(50);
         assertThat(last.rows().get(0).id()).isEqualTo(201);
-        assertThat(NodeSelection.of(List.of(), NodeQuery.all().onPage(9)).rows())
-                .isEmpty();
+        assertThat(NodeSelection.of(List.of(), DEFAULT_QUERY.onPage(9)).rows()).isEmpty();
     }
 
     @Test
     void queryString_containsOnlyNonDefaultValues() {
-        assertThat(NodeQuery.all().queryString()).isEmpty();
+        assertThat(DEFAULT_QUERY.queryString()).isEmpty();
         assertThat(filter(NodeState.FAILED, "a b", "zone=x").onPage(2).queryString())
                 .isEqualTo("?state=failed&capability=a+b&text=zone%3Dx&page=2");
-        assertThat(NodeQuery.all()
+        assertThat(DEFAULT_QUERY
                         .sortedBy(NodeOrder.HEARTBEAT)
                         .sortedBy(NodeOrder.HEARTBEAT)
                         .queryString())

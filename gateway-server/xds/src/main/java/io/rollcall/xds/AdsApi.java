@@ -30,7 +30,7 @@ final class AdsApi implements XdsApi {
 
     @Override
     public List<ServerServiceDefinition> services() {
-        return List.of(EncodedReplies.only(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
+        return List.of(EncodedReplies.of(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
                 .bidiStream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(), this::open)
                 .build());
     }

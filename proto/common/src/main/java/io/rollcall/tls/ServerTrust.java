@@ -25,13 +25,11 @@ public final class ServerTrust {
 
     private final String source;
     private final List<X509Certificate> authorities;
-    private final Optional<SSLContext> sslContext;
     private final Optional<SSLSocketFactory> socketFactory;
 
     private ServerTrust(String source, List<X509Certificate> authorities, Optional<SSLContext> sslContext) {
         this.source = source;
         this.authorities = authorities;
-        this.sslContext = sslContext;
         // Create the socket factory only once, because the JDK reuses an HTTPS connection only for requests that use
         // the same factory instance.
         this.socketFactory = sslContext.map(SSLContext::getSocketFactory);
@@ -75,13 +73,8 @@ public final class ServerTrust {
         return authorities;
     }
 
-    /** Returns the TLS context for connecting to the server, or empty if the JVM's default should be used. */
-    public Optional<SSLContext> sslContext() {
-        return sslContext;
-    }
-
     /**
-     * Returns the socket factory of {@link #sslContext()}, or empty if the JVM's default should be used. Every call
+     * Returns the socket factory for connecting to the server, or empty if the JVM's default should be used. Every call
      * returns the same factory instance.
      */
     public Optional<SSLSocketFactory> socketFactory() {

@@ -33,11 +33,6 @@ public record KeySetConfig(URI address, Optional<Path> authorities, String rsaAl
         }
     }
 
-    /** Returns the configuration of the key set at the given URI, with default options. */
-    public static KeySetConfig at(URI address) {
-        return new KeySetConfig(address, Optional.empty(), DEFAULT_RSA_ALGORITHM);
-    }
-
     /** Returns whether the key set is fetched over HTTPS rather than read from a file. */
     public boolean isFetched() {
         return HTTPS.equals(address.getScheme());

@@ -245,7 +245,7 @@ public final class NodeMap {
         return new AbstractCollection<>() {
             @Override
             public Iterator<Node> iterator() {
-                return new NodeIterator(leaves(), 0);
+                return new NodeIterator(leaves());
             }
 
             @Override
@@ -255,24 +255,15 @@ public final class NodeMap {
         };
     }
 
-    /** Returns the nodes with an id greater than {@code id} in ascending order, or all nodes if {@code id} is 0. */
-    public Iterable<Node> after(int id) {
-        return () -> new NodeIterator(leavesAfter(id), id);
-    }
-
     /** Iterates over the nodes in a sequence of leaves. */
     private static final class NodeIterator implements Iterator<Node> {
         private final Iterator<Leaf> leaves;
         private @Nullable Leaf leaf;
         private int next;
 
-        NodeIterator(Collection<Leaf> leaves, int after) {
+        NodeIterator(Collection<Leaf> leaves) {
             this.leaves = leaves.iterator();
             advance();
-            while (leaf != null && leaf.nodes[next].id().value() <= after) {
-                next++;
-                advance();
-            }
         }
 
         /** Moves to the next leaf if the current leaf is exhausted. */

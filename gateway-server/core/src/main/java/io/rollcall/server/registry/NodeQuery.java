@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A filter for listing nodes.
@@ -42,12 +40,7 @@ public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int 
      * @param lastId the highest id in the page, or 0 if the page is empty
      * @param hasMore whether more matching nodes follow this page
      */
-    public record Result(List<NodeRange> ranges, int examined, int lastId, boolean hasMore) {
-        Stream<Node> nodes() {
-            return ranges.stream()
-                    .flatMap(run -> IntStream.range(run.first, run.end).mapToObj(run.leaf::get));
-        }
-    }
+    public record Result(List<NodeRange> ranges, int examined, int lastId, boolean hasMore) {}
 
     /** Returns up to {@code limit} matching nodes with an id greater than {@code afterId}, ordered by id. */
     public Result find(NamespaceState state, int afterId, long limit) {

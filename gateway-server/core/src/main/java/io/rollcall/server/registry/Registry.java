@@ -51,19 +51,6 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open(RegistryStore, AuditSink, Collection, List, Clock, Ticker)}, but without an audit log.
-     */
-    public static Registry open(
-            RegistryStore store,
-            Collection<NamespaceName> names,
-            List<RegistryListener> listeners,
-            Clock clock,
-            Ticker ticker)
-            throws IOException {
-        return open(store, AuditSink.NONE, names, listeners, clock, ticker);
-    }
-
-    /**
      * Loads the store, passes its contents to the listeners, and starts the writer thread. If the store is not shared,
      * this gateway owns all namespaces. If the store is shared, other gateways may own some or all of the namespaces.
      *
@@ -85,7 +72,7 @@ public final class Registry implements AutoCloseable {
         return registry;
     }
 
-    /** Opens the registry like {@code open}, but does not start the writer thread. */
+    /** Opens the registry like {@link #open}, but does not start the writer thread. */
     static Registry prepare(
             RegistryStore store,
             AuditSink audit,

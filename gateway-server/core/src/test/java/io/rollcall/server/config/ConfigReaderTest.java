@@ -194,7 +194,10 @@ class ConfigReaderTest {
                         new NamespaceName("alpha"),
                         dir.resolve("alpha/ca.pem"),
                         Optional.of(dir.resolve("alpha/crl.pem")),
-                        KeySetConfig.at(dir.resolve("alpha/jwks.json").toUri()),
+                        new KeySetConfig(
+                                dir.resolve("alpha/jwks.json").toUri(),
+                                Optional.empty(),
+                                KeySetConfig.DEFAULT_RSA_ALGORITHM),
                         Optional.of("https://issuer.example.org"),
                         false,
                         true));

@@ -6,6 +6,7 @@ import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.NodeCells;
 import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
@@ -23,6 +24,7 @@ class OverviewConsoleTest {
         LastHour lastHour = new LastHour(1 << 20, Clock.systemUTC());
         try (Registry registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA),
                 List.of(lastHour),
                 Clock.systemUTC(),

@@ -9,6 +9,7 @@ import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
@@ -45,6 +46,7 @@ class MassFailureTest {
     void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA, BETA),
                 List.of(leases),
                 Clock.systemUTC(),

@@ -61,7 +61,9 @@ class NodeMapTest {
             assertThat(map.get(NodeId.of(id))).isSameAs(model.get(id));
             if (step % 500 == 0) {
                 versions.add(new Version(map, List.copyOf(model.values())));
-                assertThat(map.after(id))
+                assertThat(map.leavesAfter(id).stream()
+                                .flatMap(leaf -> IntStream.range(leaf.firstAfter(id), leaf.size())
+                                        .mapToObj(leaf::get)))
                         .containsExactlyElementsOf(model.tailMap(id, false).values());
             }
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,9 +49,7 @@ class NodeQueryTest {
     @ParameterizedTest
     @MethodSource("capabilities")
     void aNode_isListed_ifItHasAllCapabilities(List<String> nodeCapabilities, Set<String> required, boolean isListed) {
-        assertThat(new NodeQuery(Set.of(), required, 0)
-                        .find(nodes(nodeCapabilities, 1), 0, 10)
-                        .nodes())
+        assertThat(listed(new NodeQuery(Set.of(), required, 0).find(nodes(nodeCapabilities, 1), 0, 10)))
                 .hasSize(isListed ? 1 : 0);
     }
 
@@ -58,7 +57,7 @@ class NodeQueryTest {
     void nonMatchingNodes_countAsExamined() {
         NodeQuery.Result none =
                 new NodeQuery(Set.of(), Set.of("gossip", "x"), 0).find(nodes(List.of("raft"), 50), 0, 10);
-        assertThat(none.nodes()).isEmpty();
+        assertThat(listed(none)).isEmpty();
         assertThat(none.examined()).isEqualTo(50);
     }
 
@@ -68,7 +67,7 @@ class NodeQueryTest {
         assertThat(page.examined()).isEqualTo(11);
         assertThat(page.hasMore()).isTrue();
         assertThat(page.lastId()).isEqualTo(17);
-        assertThat(page.nodes())
+        assertThat(listed(page))
                 .extracting(node -> node.id().value())
                 .containsExactly(8, 9, 10, 11, 12, 13, 14, 15, 16, 17);
     }
@@ -76,8 +75,13 @@ class NodeQueryTest {
     @Test
     void aLimitOfZero_examinesNoNodes() {
         NodeQuery.Result none = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 0, 0);
-        assertThat(none.nodes()).isEmpty();
+        assertThat(listed(none)).isEmpty();
         assertThat(none.examined()).isZero();
+    }
+
+    private static Stream<Node> listed(NodeQuery.Result result) {
+        return result.ranges().stream()
+                .flatMap(range -> IntStream.range(range.first(), range.end()).mapToObj(range.leaf()::get));
     }
 
     /** Returns a namespace state in which every seventh node has failed. */
@@ -118,7 +122,7 @@ class NodeQueryTest {
             for (long limit : List.of(1L, 63L, 64L, 65L, 128L, 1_000L, Long.MAX_VALUE)) {
                 List<Node> expected = matching.subList(0, (int) Math.min(limit, matching.size()));
                 NodeQuery.Result found = query.find(state, after, limit);
-                assertThat(found.nodes()).isEqualTo(expected);
+                assertThat(listed(found)).isEqualTo(expected);
                 assertThat(found.hasMore()).isEqualTo(matching.size() > limit);
                 assertThat(found.lastId())
                         .isEqualTo(

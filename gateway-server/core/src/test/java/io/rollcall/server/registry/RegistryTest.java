@@ -62,7 +62,8 @@ class RegistryTest {
             @Override
             public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {}
         };
-        registry = Registry.open(store, List.of(ALPHA), List.of(listener), Clock.systemUTC(), System::nanoTime);
+        registry = Registry.open(
+                store, AuditSink.NONE, List.of(ALPHA), List.of(listener), Clock.systemUTC(), System::nanoTime);
     }
 
     @AfterEach

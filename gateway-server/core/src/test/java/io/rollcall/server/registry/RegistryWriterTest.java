@@ -114,8 +114,13 @@ class RegistryWriterTest {
         RegistryListener crashingListener = (namespace, after, entries) -> {
             throw new StackOverflowError("in a test");
         };
-        try (Registry registry =
-                Registry.open(store, List.of(ALPHA), List.of(crashingListener), Clock.systemUTC(), System::nanoTime)) {
+        try (Registry registry = Registry.open(
+                store,
+                AuditSink.NONE,
+                List.of(ALPHA),
+                List.of(crashingListener),
+                Clock.systemUTC(),
+                System::nanoTime)) {
             assertThat(Registrations.register(registry.of(ALPHA), 1, 11)).isTrue();
             assertThat(Registrations.register(registry.of(ALPHA), 2, 22)).isFalse();
         }
@@ -138,7 +143,8 @@ class RegistryWriterTest {
     @Test
     void d3_whileACommitHangs_theStoreIsReportedUnwritable() throws Exception {
         TestTicker ticker = new TestTicker();
-        try (Registry registry = Registry.open(store, List.of(ALPHA), List.of(), Clock.systemUTC(), ticker)) {
+        try (Registry registry =
+                Registry.open(store, AuditSink.NONE, List.of(ALPHA), List.of(), Clock.systemUTC(), ticker)) {
             store.holdNextCommit();
             CompletableFuture<?> reply = registry.of(ALPHA).submit(Registrations.command(1, 11));
             store.awaitHeldCommit();
@@ -211,6 +217,7 @@ class RegistryWriterTest {
     }
 
     private Registry open() throws IOException {
-        return Registry.open(store, List.of(ALPHA, BETA), List.of(), Clock.systemUTC(), System::nanoTime);
+        return Registry.open(
+                store, AuditSink.NONE, List.of(ALPHA, BETA), List.of(), Clock.systemUTC(), System::nanoTime);
     }
 }

@@ -52,7 +52,13 @@ class CertificateReloaderTest {
         }
         ConfigSource source = writeConfig(YAML);
         GatewayConfig config = source.read();
-        ReloadReports reports = new ReloadReports(alarms, ReloadListener.NO_OP);
+        ReloadReports reports = new ReloadReports(alarms, new ReloadListener() {
+            @Override
+            public void applied(Alarm.Subject subject, Map<String, String> hashes) {}
+
+            @Override
+            public void refused(Alarm.Subject subject, String reason) {}
+        });
         reloader = new TestReloader(
                 source,
                 reports,

@@ -54,7 +54,10 @@ final class RecordingSink implements WatchSink {
     @Override
     public OptionalInt snapshot(NamespaceState state, int after) {
         List<Integer> rest = new ArrayList<>();
-        state.nodes().after(after).forEach(node -> rest.add(node.id().value()));
+        state.nodes().values().stream()
+                .map(node -> node.id().value())
+                .filter(id -> id > after)
+                .forEach(rest::add);
         List<Integer> sent = rest.subList(0, Math.min(rest.size(), NODES_PER_PART));
         boolean isComplete = sent.size() == rest.size();
         recordMessage(

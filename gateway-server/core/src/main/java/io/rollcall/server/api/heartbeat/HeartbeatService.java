@@ -67,12 +67,13 @@ public final class HeartbeatService {
 
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */
     public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> reply) {
-        return KeepAliveService.open(
-                CurrentCall.caller(),
-                renewer,
-                retry,
-                messages,
-                (ServerCallStreamObserver<HeartbeatResponse>) reply,
-                deferredExecutor);
+        return new KeepAliveService(
+                        CurrentCall.caller(),
+                        renewer,
+                        retry,
+                        messages,
+                        (ServerCallStreamObserver<HeartbeatResponse>) reply,
+                        deferredExecutor)
+                .start();
     }
 }

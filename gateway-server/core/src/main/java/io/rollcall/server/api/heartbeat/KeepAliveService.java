@@ -53,7 +53,8 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private boolean isHalfClosed;
     private volatile boolean isClosed;
 
-    private KeepAliveService(
+    /** @param deferredExecutor the executor that fails the stream if a heartbeat is refused after a delay */
+    KeepAliveService(
             Caller caller,
             LeaseRenewer renewer,
             NoOwnerRetry retry,
@@ -68,21 +69,14 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         this.deferredExecutor = deferredExecutor;
     }
 
-    /** @param deferredExecutor the executor that fails the stream if a heartbeat is refused after a delay */
-    static KeepAliveService open(
-            Caller caller,
-            LeaseRenewer renewer,
-            NoOwnerRetry retry,
-            HeartbeatMessages messages,
-            ServerCallStreamObserver<HeartbeatResponse> reply,
-            Executor deferredExecutor) {
-        KeepAliveService stream = new KeepAliveService(caller, renewer, retry, messages, reply, deferredExecutor);
+    /** Installs the callbacks of the stream, requests the first heartbeat, and returns this observer. */
+    KeepAliveService start() {
         reply.disableAutoRequest();
-        reply.setOnReadyHandler(stream::onReplySent);
-        reply.setOnCancelHandler(stream::onStreamClosed);
-        reply.setOnCloseHandler(stream::onStreamClosed);
+        reply.setOnReadyHandler(this::onReplySent);
+        reply.setOnCancelHandler(this::onStreamClosed);
+        reply.setOnCloseHandler(this::onStreamClosed);
         reply.request(1);
-        return stream;
+        return this;
     }
 
     @Override

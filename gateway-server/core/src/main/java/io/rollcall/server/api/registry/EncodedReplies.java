@@ -9,8 +9,8 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.ServerCalls.BidiStreamingMethod;
 import io.grpc.stub.ServerCalls.ServerStreamingMethod;
 import io.grpc.stub.ServerCalls.UnaryMethod;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Builds a variant of a generated gRPC service. In the variant, some methods send
@@ -18,44 +18,37 @@ import java.util.Map;
  */
 public final class EncodedReplies {
     private final ServiceDescriptor service;
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new LinkedHashMap<>();
+    private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
 
     private EncodedReplies(ServiceDescriptor service) {
         this.service = service;
     }
 
     /**
-     * Returns a builder that contains all methods of the generated service. A handler that is set on the builder
-     * replaces the generated handler of that method.
-     */
-    public static EncodedReplies of(ServerServiceDefinition generated) {
-        EncodedReplies replies = new EncodedReplies(generated.getServiceDescriptor());
-        generated
-                .getMethods()
-                .forEach(method ->
-                        replies.methods.put(method.getMethodDescriptor().getFullMethodName(), method));
-        return replies;
-    }
-
-    /**
      * Returns a builder that initially contains no methods. The resulting service has only the methods for which a
      * handler is set on the builder.
      */
-    public static EncodedReplies only(ServiceDescriptor service) {
+    public static EncodedReplies of(ServiceDescriptor service) {
         return new EncodedReplies(service);
     }
 
-    /** Sets the handler of a unary method. */
+    /** Sets the handler of a method that sends ordinary protobuf messages. */
+    public <Q, R> EncodedReplies plain(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {
+        methods.add(ServerMethodDefinition.create(method, handler));
+        return this;
+    }
+
+    /** Sets the handler of a unary method with pre-encoded replies. */
     public <Q> EncodedReplies unary(MethodDescriptor<Q, ?> method, UnaryMethod<Q, EncodedReply> handler) {
         return addMethod(method, ServerCalls.asyncUnaryCall(handler));
     }
 
-    /** Sets the handler of a server-streaming method. */
+    /** Sets the handler of a server-streaming method with pre-encoded replies. */
     public <Q> EncodedReplies stream(MethodDescriptor<Q, ?> method, ServerStreamingMethod<Q, EncodedReply> handler) {
         return addMethod(method, ServerCalls.asyncServerStreamingCall(handler));
     }
 
-    /** Sets the handler of a bidirectional streaming method. */
+    /** Sets the handler of a bidirectional streaming method with pre-encoded replies. */
     public <Q> EncodedReplies bidiStream(MethodDescriptor<Q, ?> method, BidiStreamingMethod<Q, EncodedReply> handler) {
         return addMethod(method, ServerCalls.asyncBidiStreamingCall(handler));
     }
@@ -64,17 +57,16 @@ public final class EncodedReplies {
         MethodDescriptor<Q, EncodedReply> encoded = method.toBuilder(
                         method.getRequestMarshaller(), EncodedReply.MARSHALLER)
                 .build();
-        methods.put(method.getFullMethodName(), ServerMethodDefinition.create(encoded, handler));
-        return this;
+        return plain(encoded, handler);
     }
 
     /** Builds the service, with the same name and schema descriptor as the generated service. */
     public ServerServiceDefinition build() {
         ServiceDescriptor.Builder descriptor =
                 ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());
-        methods.values().forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
-        methods.values().forEach(definition::addMethod);
+        methods.forEach(definition::addMethod);
         return definition.build();
     }
 }

@@ -5,15 +5,6 @@ import java.util.Map;
 
 /** Receives the outcome of each reload. Called on the reloader thread, and must not block. */
 public interface ReloadListener {
-    /** A listener that ignores all events. */
-    ReloadListener NO_OP = new ReloadListener() {
-        @Override
-        public void applied(Alarm.Subject subject, Map<String, String> hashes) {}
-
-        @Override
-        public void refused(Alarm.Subject subject, String reason) {}
-    };
-
     /**
      * Called after the changed files have been applied.
      *

@@ -18,6 +18,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
@@ -51,6 +52,7 @@ class HeartbeatServiceTest {
     void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA),
                 List.of(leases, duplicates),
                 Clock.systemUTC(),

@@ -14,6 +14,7 @@ import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
@@ -47,6 +48,7 @@ class KeepAliveServiceTest {
     void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA),
                 List.of(leases),
                 Clock.systemUTC(),
@@ -56,16 +58,17 @@ class KeepAliveServiceTest {
     }
 
     private void open(NoOwnerRetry retry) {
-        stream = KeepAliveService.open(
-                new Caller.NodeCaller(ALPHA, NODE_1),
-                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
-                retry,
-                new HeartbeatMessages(
-                        registry,
-                        new DuplicateNodeDetector(
-                                new Alarms(Clock.systemUTC(), namespace -> {}), Duration.ofSeconds(1), ticker)),
-                client,
-                deferredTasks::add);
+        stream = new KeepAliveService(
+                        new Caller.NodeCaller(ALPHA, NODE_1),
+                        new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
+                        retry,
+                        new HeartbeatMessages(
+                                registry,
+                                new DuplicateNodeDetector(
+                                        new Alarms(Clock.systemUTC(), namespace -> {}), Duration.ofSeconds(1), ticker)),
+                        client,
+                        deferredTasks::add)
+                .start();
     }
 
     @AfterEach

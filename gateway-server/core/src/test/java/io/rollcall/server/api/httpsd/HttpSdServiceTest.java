@@ -26,6 +26,7 @@ import io.rollcall.server.limits.admission.AdmissionInterceptor;
 import io.rollcall.server.limits.admission.MethodTraffic;
 import io.rollcall.server.limits.admission.OpenCalls;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.FakeRegistryStore;
@@ -138,7 +139,8 @@ class HttpSdServiceTest {
                 new Connections(policies, quotas::maxConnections, trust, tokens, identityListener, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, identityListener);
         admission = new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), 1_024);
-        registry = Registry.open(new FakeRegistryStore(), policies.served(), List.of(), Clock.systemUTC(), ticker);
+        registry = Registry.open(
+                new FakeRegistryStore(), AuditSink.NONE, policies.served(), List.of(), Clock.systemUTC(), ticker);
         service = new HttpSdService(
                 authenticator,
                 new MethodPermissions(),

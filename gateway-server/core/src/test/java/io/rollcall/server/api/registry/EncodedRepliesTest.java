@@ -8,6 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.AsyncService;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -21,13 +22,20 @@ class EncodedRepliesTest {
                 .collect(Collectors.toMap(method -> method.getFullMethodName(), method -> method.getType()));
     }
 
+    private static <Q, R> void addPlain(EncodedReplies replies, ServerMethodDefinition<Q, R> method) {
+        replies.plain(method.getMethodDescriptor(), method.getServerCallHandler());
+    }
+
     @Test
     void theService_hasTheSameMethods_includingTheEncodedOnes() {
-        ServerServiceDefinition service =
-                EncodedReplies.of(generated)
-                        .unary(GatewayServiceGrpc.getGetNodesMethod(), (request, reply) -> {})
-                        .stream(GatewayServiceGrpc.getWatchNodesMethod(), (request, reply) -> {})
-                        .build();
+        EncodedReplies replies = EncodedReplies.of(generated.getServiceDescriptor())
+                .unary(GatewayServiceGrpc.getGetNodesMethod(), (request, reply) -> {})
+                .stream(GatewayServiceGrpc.getWatchNodesMethod(), (request, reply) -> {});
+        generated.getMethods().stream()
+                .filter(method -> !Set.of("GetNodes", "WatchNodes")
+                        .contains(method.getMethodDescriptor().getBareMethodName()))
+                .forEach(method -> addPlain(replies, method));
+        ServerServiceDefinition service = replies.build();
         assertThat(service.getServiceDescriptor().getName())
                 .isEqualTo(generated.getServiceDescriptor().getName());
         assertThat(service.getServiceDescriptor().getSchemaDescriptor())

@@ -21,6 +21,7 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
@@ -73,6 +74,7 @@ final class ServedNamespace implements AutoCloseable {
     ServedNamespace() throws IOException {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA),
                 List.of(leases, claims),
                 clock,

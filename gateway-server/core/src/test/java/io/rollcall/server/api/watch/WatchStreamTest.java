@@ -14,6 +14,7 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
@@ -58,6 +59,7 @@ class WatchStreamTest {
     void open() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA),
                 List.of(leases, feed),
                 Clock.systemUTC(),

@@ -20,6 +20,7 @@ import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.LostBranchDetector;
@@ -31,7 +32,6 @@ import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.watch.Feed;
 import io.rollcall.server.watch.Replay;
 import io.rollcall.v1.GatewayServiceGrpc;
-import io.rollcall.v1.GatewayServiceGrpc.AsyncService;
 import io.rollcall.v1.WatchChange;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -84,6 +84,7 @@ final class WatchTestServer implements AutoCloseable {
         feed = new Feed(historySize, Long.MAX_VALUE, namespace -> 100, Duration.ofSeconds(15), pool, System::nanoTime);
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
+                AuditSink.NONE,
                 List.of(ALPHA),
                 List.of(leases, recorder, feed),
                 Clock.systemUTC(),
@@ -97,7 +98,7 @@ final class WatchTestServer implements AutoCloseable {
                 System::nanoTime);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
-                .addService(EncodedReplies.of(GatewayServiceGrpc.bindService(new AsyncService() {})).stream(
+                .addService(EncodedReplies.of(GatewayServiceGrpc.getServiceDescriptor()).stream(
                                 GatewayServiceGrpc.getWatchNodesMethod(), service::watchNodes)
                         .build())
                 .intercept(new ByteCountingInterceptor())
