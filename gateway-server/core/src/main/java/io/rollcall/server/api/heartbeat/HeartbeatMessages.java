@@ -1,12 +1,14 @@
 package io.rollcall.server.api.heartbeat;
 
 import io.rollcall.server.api.registry.ReplyEnvelope;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd.Reason;
+import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;
 import java.util.Map;
@@ -39,6 +41,13 @@ final class HeartbeatMessages {
     private static final class Acknowledgements {
         private final LongAdder sent = new LongAdder();
         private volatile @Nullable Acknowledgement latest;
+    }
+
+    /** Returns the request's node id. A node's own id is taken from its identity, which avoids an allocation. */
+    static NodeId nodeId(HeartbeatRequest request, Caller caller) {
+        return caller instanceof Caller.NodeCaller self && self.node().value() == request.getNodeId()
+                ? self.node()
+                : NodeId.of(request.getNodeId());
     }
 
     HeartbeatResponse acknowledged(NamespaceName namespace) {

@@ -3,6 +3,7 @@ package io.rollcall.server.api.heartbeat;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.error.Replies;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
@@ -43,8 +44,9 @@ public final class HeartbeatService {
     }
 
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
-        NamespaceName namespace = CurrentCall.caller().namespace();
-        NodeId id = NodeId.of(request.getNodeId());
+        Caller caller = CurrentCall.caller();
+        NamespaceName namespace = caller.namespace();
+        NodeId id = HeartbeatMessages.nodeId(request, caller);
         long incarnation = request.getIncarnation();
         if (renewer.tryRenew(namespace, id, incarnation, renewer.now()) != null) {
             Replies.send(reply, messages.acknowledged(namespace));

@@ -81,7 +81,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
 
     @Override
     public void onNext(HeartbeatRequest request) {
-        NodeId id = NodeId.of(request.getNodeId());
+        NodeId id = HeartbeatMessages.nodeId(request, caller);
         long now = renewer.now();
         RenewableSession session = renewer.tryRenew(caller.namespace(), id, request.getIncarnation(), now);
         if (session != null) {
