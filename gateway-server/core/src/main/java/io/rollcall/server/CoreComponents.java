@@ -70,8 +70,8 @@ final class CoreComponents {
                 Audit.open(path, config.settings(), clock, ticker::read, Version.current(), alarms, storedAuditEnd));
         audit.onEvent(changes::reported);
         cluster = config.isShared()
-                ? Optional.of(closer.register(
-                        new ClusterCoordinator(config, path, random, clock, ticker, alarms, closer::register)))
+                ? Optional.of(closer.register(new ClusterCoordinator(
+                        config, path, random, clock, ticker, alarms, audit.roster(), closer::register)))
                 : Optional.empty();
         consoleStore = cluster.isPresent() ? cluster.get().console : closer.register(SqliteConsoleStore.open(path));
         reports = new ReloadReports(alarms, audit.reloads());

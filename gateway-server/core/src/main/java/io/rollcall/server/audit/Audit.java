@@ -10,6 +10,7 @@ import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalListener;
@@ -21,9 +22,11 @@ import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.RosterListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -55,16 +58,18 @@ public final class Audit implements AutoCloseable {
     private final AccessAudit access;
     private final ConsoleActionAudit console;
     private final ReloadAudit reloads;
+    private final RosterAudit roster;
     private final XdsAudit xds;
     private final Clock clock;
 
-    private Audit(AuditTrail trail, AuditArchiver archiver, AuditRateLimiter limiter, Clock clock) {
+    private Audit(AuditTrail trail, AuditArchiver archiver, AuditRateLimiter limiter, Duration retention, Clock clock) {
         this.trail = trail;
         this.archiver = archiver;
         this.changes = new ChangeAudit(trail, limiter, clock);
         this.access = new AccessAudit(trail, limiter, clock);
         this.console = new ConsoleActionAudit(trail, limiter, clock);
         this.reloads = new ReloadAudit(trail, clock);
+        this.roster = new RosterAudit(trail, changes, retention, clock);
         this.xds = new XdsAudit(trail, limiter);
         this.clock = clock;
     }
@@ -107,7 +112,7 @@ public final class Audit implements AutoCloseable {
         trail.start();
         AuditArchiver archiver = new AuditArchiver(directory, settings, trail, alarms, clock, step -> {});
         archiver.start();
-        return new Audit(trail, archiver, limiter, clock);
+        return new Audit(trail, archiver, limiter, settings.get(Setting.AUDIT_RETENTION), clock);
     }
 
     /**
@@ -150,6 +155,11 @@ public final class Audit implements AutoCloseable {
     /** Returns the listener that records when the gateway starts and stops serving a namespace. */
     public RegistryListener namespaces() {
         return changes;
+    }
+
+    /** Returns the listener that records the gateways of a gateway cluster. */
+    public RosterListener roster() {
+        return roster;
     }
 
     /** Returns the listener that records new connections and accepted tokens. */
@@ -253,6 +263,7 @@ public final class Audit implements AutoCloseable {
     @Override
     public void close() throws IOException {
         archiver.close();
+        changes.finishSummaries();
         trail.enqueue(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
         trail.close();
     }

@@ -42,6 +42,10 @@ final class AuditEvent {
     enum Kind {
         GATEWAY_STARTED,
         GATEWAY_STOPPED,
+        /** The gateway connected to a shared registry. The event has the ids of the gateway and the registry. */
+        CLUSTER_JOINED,
+        /** A gateway, possibly this one, uses the shared registry or has used it recently. */
+        CLUSTER_MEMBER,
         /** The gateway started to serve a namespace. The event records the namespace's revision at that time. */
         NAMESPACE_OPENED,
         /** A namespace is no longer served. */
@@ -68,6 +72,11 @@ final class AuditEvent {
          * that describe those changes.
          */
         NOT_COMMITTED,
+        /**
+         * From here until the namespace is opened again, some repeated registrations are recorded only in summaries,
+         * which a crash can lose. Written only if the registry is shared.
+         */
+        SUMMARIZING,
         REFUSAL,
         /** A summary of events that were not logged individually because they exceeded a rate limit. */
         SUMMED_UP,

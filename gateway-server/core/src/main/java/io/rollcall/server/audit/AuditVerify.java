@@ -1,5 +1,6 @@
 package io.rollcall.server.audit;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.ops.system.UserPath;
 import io.rollcall.server.ops.watchdog.Program;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies that the audit log has not been modified. This is the main class of {@code scripts/audit-verify}. */
@@ -20,12 +22,13 @@ public final class AuditVerify {
     private static final String FAILURE_PREFIX = "Audit log verification failed: ";
     private static final long RETRY_DELAY_MILLIS = 1_000;
     private static final int MAX_ATTEMPTS = 5;
-    private static final LineReader.LineConsumer IGNORE_LINES = (seq, text) -> {};
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private AuditVerify() {}
 
     /**
-     * @param arguments the value of {@code --head}, followed by one or more audit or data directories. The
+     * @param arguments the value of {@code --head}, the comma-separated values of {@code --without}, and
+     *     one or more audit or data directories. The
      *     {@code --head} value is the number and hash of a line that the log must contain, or an empty string if the
      *     option was not given. If there are several directories, they must belong to members of the same gateway
      *     cluster.
@@ -34,7 +37,7 @@ public final class AuditVerify {
         Program.run("audit-verify: ", NOT_CHECKED, () -> run(arguments));
     }
 
-    private static void run(String[] arguments) throws InterruptedException {
+    private static void run(String[] arguments) throws IOException, InterruptedException {
         ChainHead head = ChainHead.parse(arguments[0]).orElse(null);
         if (head == null && !arguments[0].isEmpty()) {
             fail(
@@ -43,26 +46,36 @@ public final class AuditVerify {
                     BAD_ARGUMENTS);
         }
         List<Path> directories =
-                Arrays.stream(arguments).skip(1).map(AuditVerify::directory).toList();
+                Arrays.stream(arguments).skip(2).map(AuditVerify::directory).toList();
         CrossLogVerifier shared = new CrossLogVerifier();
-        for (Path directory : directories) {
-            String log = directory.toString();
+        List<Path> distinct = directories.stream().distinct().toList();
+        for (Path directory : distinct) {
             try {
-                verify(
-                        directory,
-                        head,
-                        directories.size() > 1 ? (seq, text) -> shared.read(log, seq, text) : IGNORE_LINES);
+                verify(directory, head, reader(shared, directory));
             } catch (IOException e) {
                 fail("audit-verify: " + directory + " cannot be read (" + e + ")", NOT_CHECKED);
             }
             System.out.println(successMessage(head != null, directories.size()));
         }
-        if (directories.size() > 1) {
-            shared.fault()
-                    .ifPresent(found ->
-                            fail("The audit logs are inconsistent with each other: " + found, VERIFICATION_FAILED));
-            System.out.println("Each registry revision appears in exactly one of these audit logs.");
+        if (directories.size() == 1) {
+            ClusterVerification.notesOnSingleLog(shared).forEach(System.out::println);
+            return;
         }
+        ClusterVerification.Logs again = verifier -> {
+            for (Path directory : distinct) {
+                verifyOnce(new ChainVerifier(directory, null, reader(verifier, directory)));
+            }
+        };
+        ClusterVerification result =
+                ClusterVerification.of(shared, again, Set.copyOf(List.of(arguments[1].split(","))));
+        if (!result.isOk()) {
+            fail(result.message(), VERIFICATION_FAILED);
+        }
+        System.out.println(result.message());
+    }
+
+    private static LineReader.LineConsumer reader(CrossLogVerifier verifier, Path directory) {
+        return (seq, text) -> verifier.read(directory.toString(), "", seq, JSON.readTree(text));
     }
 
     /**

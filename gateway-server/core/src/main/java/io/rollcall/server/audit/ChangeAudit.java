@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Records the registry's changes in the audit log. The audit line for a change is written before the change is
@@ -51,7 +53,11 @@ final class ChangeAudit implements AuditSink, RegistryListener {
      * The repeated node registrations that are part of the current commit but have no log line of their own. If the
      * commit succeeds, they are passed to {@link RegistrationSummarizer}, which logs them later as a summary.
      */
-    private final Map<NamespaceName, List<CommandOutcome>> summarized = new HashMap<>();
+    private final Map<NamespaceName, List<CommandOutcome>> summarized = new ConcurrentHashMap<>();
+    /** The namespaces that have had a {@code summarizing} event since they were last opened. */
+    private final Set<NamespaceName> summarizing = ConcurrentHashMap.newKeySet();
+    /** The id of the registry, or an empty string if no other gateway can share the registry. */
+    private volatile String sharedRegistry = "";
 
     ChangeAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock) {
         this.trail = trail;
@@ -66,15 +72,22 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         }
     }
 
+    /** Starts to record the details that {@link CrossLogVerifier} needs. Call this method before any promotion. */
+    void shareRegistry(String registryId) {
+        sharedRegistry = registryId;
+    }
+
     @Override
     public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        summarizing.remove(namespace);
         // Use enqueueGuaranteed(). If many namespaces open at the same time, the ordinary queue could drop this event,
         // or write it after the namespace's first change.
         AuditEvent opened = AuditEvent.of(clock.instant(), Kind.NAMESPACE_OPENED)
                 .in(namespace)
                 .with("revision", state.revision())
                 .with("epoch", state.bootstrap().epoch())
-                .with("term", state.leader().term());
+                .with("term", state.leader().term())
+                .with("registry", sharedRegistry);
         trail.enqueueGuaranteed(List.of(ownership.number() == 0 ? opened : opened.with("claim", ownership.number())));
     }
 
@@ -100,9 +113,10 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         List<AuditEvent> events = new ArrayList<>();
         Map<NamespaceName, LineRange> byNamespace = new LinkedHashMap<>();
         Map<NamespaceName, List<CommandOutcome>> withoutLine = new HashMap<>();
-        summarized.clear();
+        summarizeUnresolved();
         for (CommandOutcome outcome : outcomes) {
             if (outcome.isAggregated() && !limiter.registrations().needsOwnLine(outcome)) {
+                announceSummaries(outcome.namespace());
                 withoutLine
                         .computeIfAbsent(outcome.namespace(), first -> new ArrayList<>())
                         .add(outcome);
@@ -118,6 +132,14 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         byNamespace.replaceAll((namespace, lines) -> new LineRange(first + lines.first, first + lines.last));
         uncommitted = byNamespace;
         summarized.putAll(withoutLine);
+    }
+
+    /** Records, before the commit, that the namespace's revisions are no longer all recorded in advance. */
+    private void announceSummaries(NamespaceName namespace) {
+        if (!sharedRegistry.isEmpty() && summarizing.add(namespace)) {
+            trail.enqueueGuaranteed(
+                    List.of(AuditEvent.of(clock.instant(), Kind.SUMMARIZING).in(namespace)));
+        }
     }
 
     private void addLines(CommandOutcome outcome, List<AuditEvent> events) {
@@ -150,6 +172,20 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         uncommitted = Map.of();
         summarized.clear();
         trail.enqueueGuaranteed(events);
+    }
+
+    /**
+     * Records the pending summaries at shutdown, after the registry has closed. They include the registrations of a
+     * commit whose outcome is still unknown, because that commit may have taken effect.
+     */
+    void finishSummaries() {
+        summarizeUnresolved();
+        trail.enqueueGuaranteed(limiter.registrations().drainAll());
+    }
+
+    private void summarizeUnresolved() {
+        summarized.values().forEach(outcomes -> outcomes.forEach(limiter.registrations()::add));
+        summarized.clear();
     }
 
     @Override

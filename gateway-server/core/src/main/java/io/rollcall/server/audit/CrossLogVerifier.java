@@ -1,226 +1,224 @@
 package io.rollcall.server.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.rollcall.server.audit.AuditEvent.Kind;
-import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumSet;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Cross-checks the audit logs of gateways that shared a registry. Each revision of a namespace must appear in exactly
- * one log: the log of the gateway that owned the namespace at the time.
+ * Checks the audit logs of a gateway cluster against each other. No gateway's log may be missing
+ * ({@link MissingLogDetector}), and each committed revision of a namespace must be in the log of the gateway that owned
+ * the namespace at the time.
  *
- * <p>In this class, a "claim" is a period during which one gateway owned a namespace. Later claims have higher numbers.
- * For example, suppose that gateway B takes over a namespace from gateway A:
+ * <p>A <i>claim</i> is a period during which one gateway owned a namespace. Later claims have higher numbers. For
+ * example, gateway B takes over from gateway A:
  *
  * <pre>
- *   A's log: claim 5 starts at revision 0, revisions 1 to 4 are logged, the gateway is killed
- *   B's log: claim 9 starts at revision 3, revisions 4 and 5 are logged, the namespace is closed
+ *   A's log: claim 5 opens at revision 0, records of revisions 1 to 4
+ *   B's log: claim 9 opens at revision 3, records of revisions 4 and 5
  * </pre>
  *
- * <p>B started at revision 3, so A never committed its revision 4. That entry in A's log is therefore ignored.
+ * <p>A's log must have revisions 1 to 3. Its record of revision 4 is not a fault, but a change that was never
+ * committed: A was killed before the commit, or exited before it received the commit's outcome.
  *
- * <p>Repeated registrations are logged later in a summary line ({@link RegistrationSummarizer}), and a crash can lose
- * that line. Missing revisions are therefore tolerated if the ownership period ended with a crash.
- *
- * <p>This class is not thread-safe. It holds a few numbers per line in memory.
+ * <p>Not thread-safe. Holds two numbers in memory for each revision.
  */
 final class CrossLogVerifier {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Map<String, Kind> RELEVANT_KINDS =
-            EnumSet.of(Kind.NAMESPACE_OPENED, Kind.NAMESPACE_CLOSED, Kind.CHANGE, Kind.NOT_COMMITTED, Kind.SUMMED_UP)
-                    .stream()
-                    .collect(Collectors.toMap(Kind::logName, kind -> kind));
+    private static final Map<String, Kind> KINDS =
+            Arrays.stream(Kind.values()).collect(Collectors.toMap(Kind::logName, kind -> kind));
 
-    /**
-     * The relevant log lines, keyed by namespace, log name and line number. Keying by line number sorts the lines and
-     * removes duplicates, because {@link #read} may receive lines out of order or twice.
-     */
-    private final Map<String, Map<String, SortedMap<Long, Line>>> namespaces = new TreeMap<>();
-    /** The line numbers of the {@code gateway-stopped} events, which mark graceful shutdowns, keyed by log name. */
-    private final Map<String, SortedSet<Long>> stops = new TreeMap<>();
+    private final MissingLogDetector logs = new MissingLogDetector();
+    /** The first sequence number of each chain, by log name and chain name. */
+    private final Map<List<String>, Long> chainStarts = new HashMap<>();
+    /** The records of each namespace, by namespace and then by log name. */
+    private final Map<String, Map<String, NamespaceLog>> namespaces = new TreeMap<>();
+    /** The claims by namespace, registry id and number. A restored registry has a new id, and reuses numbers. */
+    private final Map<String, Map<String, NavigableMap<Long, Claim>>> claims = new TreeMap<>();
+    /** The claims that were opened since the latest startup record, by log name. */
+    private final Map<String, List<Claim>> sinceStartup = new HashMap<>();
 
-    /**
-     * The event type of a log line and the two numbers that the cross-check needs from it.
-     *
-     * @param first the first revision that the line covers. For a {@code namespace-opened} line, this is instead the
-     *     number that identifies the ownership period. For a {@code not-committed} line, it is the number of the first
-     *     uncommitted log line.
-     * @param last the last revision that the line covers. For a {@code not-committed} line, this is instead the number
-     *     of the last uncommitted log line.
-     */
-    private record Line(Kind kind, long first, long last) {}
+    /** The records of one namespace in one log. */
+    private static final class NamespaceLog {
+        private final boolean isFromStart;
+        private final RangeSet<Long> summarized = TreeRangeSet.create();
+        private @Nullable Claim first;
+        private @Nullable Claim current;
+        /** The claim of the latest change. The outcome of a commit can arrive after the next claim has opened. */
+        private @Nullable Claim lastChanged;
 
-    /** A period during which one gateway owned a namespace. */
+        NamespaceLog(boolean isFromStart) {
+            this.isFromStart = isFromStart;
+        }
+
+        /** Returns whether retention has certainly deleted none of this log's claims that follow the given one. */
+        boolean isCompleteAfter(Claim claim) {
+            return isFromStart
+                    || (first != null && first.registry.equals(claim.registry) && first.number <= claim.number);
+        }
+    }
+
     private static final class Claim {
         private final String log;
+        private final String registry;
         private final long number;
         private final long openedAt;
-        /**
-         * The log lines in which the owning gateway summarized the namespace's repeated registrations. The list
-         * includes lines from outside this ownership period, because a summary may be written late, after the gateway
-         * has lost and regained ownership of the namespace.
-         */
-        private final List<Line> summaries;
-        /** Maps each revision from this ownership period to the number of the log line that records the revision. */
-        private final TreeMap<Long, Long> lines = new TreeMap<>();
+        private final Instant time;
+        /** Maps each recorded revision to the sequence number of its record. */
+        private final NavigableMap<Long, Long> records = new TreeMap<>();
+        /** The summarized revisions of each log that has this claim. A summary can follow the end of its claim. */
+        private final List<RangeSet<Long>> summarized = new ArrayList<>();
+        /** The highest revision that was recorded before the first summarized registration, or null without one. */
+        private @Nullable Long summarizedAfter;
 
-        private boolean isClosed;
+        private boolean hasStoppedGracefully;
 
-        Claim(String log, Line opened, List<Line> summaries) {
+        Claim(String log, JsonNode opened) {
             this.log = log;
-            this.number = opened.first();
-            this.openedAt = opened.last();
-            this.summaries = summaries;
+            this.registry = opened.path("registry").asText();
+            this.number = opened.path("claim").asLong();
+            this.openedAt = opened.path("revision").asLong();
+            this.time = MissingLogDetector.time(opened, "time");
         }
 
-        void add(long seq, Line line) {
-            if (line.kind() == Kind.CHANGE) {
-                for (long revision = line.first(); revision <= line.last(); revision++) {
-                    lines.put(revision, seq);
-                }
-            } else {
-                isClosed |= line.kind() == Kind.NAMESPACE_CLOSED;
-            }
-        }
-
-        boolean has(long revision) {
-            return lines.containsKey(revision)
-                    || summaries.stream()
-                            .anyMatch(summary -> summary.first() <= revision && revision <= summary.last());
+        long lastRevision() {
+            return records.isEmpty() ? openedAt : records.lastKey();
         }
     }
 
     /**
-     * Records a log line for the cross-log check. The caller must already have verified the line's hash.
-     *
-     * @param log the name of the log that contains the line
+     * Adds a record whose hash has been verified. The records of a log must arrive in order. A log may be read more
+     * than once, if each reading has a different name.
      */
-    void read(String log, long seq, String text) throws IOException {
-        JsonNode line = JSON.readTree(text);
-        String event = line.path("event").asText();
-        Kind kind = RELEVANT_KINDS.get(event);
-        if (event.equals(Kind.GATEWAY_STOPPED.logName())) {
-            stops.computeIfAbsent(log, absent -> new TreeSet<>()).add(seq);
-        } else if (kind != null && line.has("namespace")) {
-            namespaces
-                    .computeIfAbsent(line.path("namespace").asText(), absent -> new TreeMap<>())
-                    .computeIfAbsent(log, absent -> new TreeMap<>())
-                    .put(seq, line(kind, line));
+    void read(String log, String chain, long seq, JsonNode record) {
+        boolean isFromStart = chainStarts.computeIfAbsent(List.of(log, chain), absent -> seq) == 1;
+        logs.read(log, isFromStart, record);
+        Kind kind = KINDS.get(record.path("event").asText());
+        if (kind == Kind.GATEWAY_STARTED) {
+            sinceStartup.put(log, new ArrayList<>());
+        } else if (kind == Kind.GATEWAY_STOPPED) {
+            sinceStartup.getOrDefault(log, List.of()).forEach(claim -> claim.hasStoppedGracefully = true);
+        } else if (kind != null && record.has("namespace")) {
+            NamespaceLog namespace = namespaces
+                    .computeIfAbsent(record.path("namespace").asText(), absent -> new TreeMap<>())
+                    .computeIfAbsent(log, absent -> new NamespaceLog(isFromStart));
+            if (kind == Kind.NAMESPACE_OPENED) {
+                open(namespace, log, record);
+            } else if (namespace.current != null) {
+                add(namespace, namespace.current, kind, seq, record);
+            }
         }
     }
 
-    private static Line line(Kind kind, JsonNode line) {
-        return switch (kind) {
-            case NAMESPACE_OPENED -> numbers(kind, line, "claim", "revision");
-            case NOT_COMMITTED -> numbers(kind, line, "first_line", "last_line");
-            case SUMMED_UP -> numbers(kind, line, "first_revision", "last_revision");
-            case CHANGE -> {
-                JsonNode changes = line.path("changes"); // the changes in one line have consecutive revisions
-                yield new Line(
-                        kind,
-                        changes.path(0).path("revision").asLong(1),
-                        changes.path(changes.size() - 1).path("revision").asLong());
-            }
-            default -> new Line(kind, 0, 0);
-        };
+    private void open(NamespaceLog namespace, String log, JsonNode record) {
+        Claim opened = new Claim(log, record);
+        if (opened.number == 0) {
+            namespace.current = null; // the gateway did not share its registry at that time
+            return;
+        }
+        // A claim opens again if the namespace is removed from the configuration and added again.
+        Claim claim = claims.computeIfAbsent(record.path("namespace").asText(), absent -> new TreeMap<>())
+                .computeIfAbsent(opened.registry, absent -> new TreeMap<>())
+                .computeIfAbsent(opened.number, absent -> opened);
+        claim.summarized.add(namespace.summarized);
+        namespace.current = claim;
+        if (namespace.first == null) {
+            namespace.first = claim;
+        }
+        if (sinceStartup.containsKey(log)) {
+            sinceStartup.get(log).add(claim);
+        }
     }
 
-    private static Line numbers(Kind kind, JsonNode line, String first, String last) {
-        return new Line(kind, line.path(first).asLong(), line.path(last).asLong());
+    private static void add(NamespaceLog namespace, Claim claim, Kind kind, long seq, JsonNode record) {
+        if (kind == Kind.CHANGE) {
+            record.path("changes")
+                    .forEach(change ->
+                            claim.records.merge(change.path("revision").asLong(), seq, Math::max));
+            namespace.lastChanged = claim;
+        } else if (kind == Kind.NOT_COMMITTED && namespace.lastChanged != null) {
+            NavigableMap<Long, Long> records = namespace.lastChanged.records;
+            Range<Long> retracted = range(record, "first_line", "last_line");
+            while (!records.isEmpty() && retracted.contains(records.lastEntry().getValue())) {
+                records.pollLastEntry();
+            }
+        } else if (kind == Kind.SUMMARIZING && claim.summarizedAfter == null) {
+            claim.summarizedAfter = claim.lastRevision();
+        } else if (kind == Kind.SUMMED_UP && record.has("first_revision")) {
+            namespace.summarized.add(range(record, "first_revision", "last_revision"));
+        }
+    }
+
+    private static Range<Long> range(JsonNode record, String first, String last) {
+        long from = record.path(first).asLong();
+        return Range.closedOpen(from, Math.max(from, record.path(last).asLong() + 1));
+    }
+
+    /** Returns the ids of the gateways that wrote the logs. The set is empty if none belongs to a gateway cluster. */
+    Set<String> gateways() {
+        return logs.writers();
+    }
+
+    /** Returns a description of each missing log, by gateway id. */
+    SortedMap<String, String> missingLogs() {
+        return logs.missing();
     }
 
     /**
-     * Checks that each registry revision was logged by exactly one gateway, the namespace's owner at the time. Returns
-     * a description of the first violation, or empty if there is none.
+     * Describes the first misplaced or missing revision of each claim. If the gateways are running, a revision may have
+     * been recorded just after its log was read. Such a fault does not recur when the logs are read again.
      */
-    Optional<String> fault() {
-        for (Map.Entry<String, Map<String, SortedMap<Long, Line>>> namespace : namespaces.entrySet()) {
-            List<Claim> claims = new ArrayList<>();
-            namespace.getValue().forEach((log, lines) -> claims.addAll(claims(log, lines)));
-            claims.sort(Comparator.comparingLong(claim -> claim.number));
-            for (int i = 0; i < claims.size(); i++) {
-                long end = i == claims.size() - 1 ? Long.MAX_VALUE : claims.get(i + 1).openedAt;
-                Optional<String> fault = fault(namespace.getKey(), claims.get(i), end);
-                if (fault.isPresent()) {
-                    return fault;
-                }
+    List<String> faults() {
+        List<String> faults = new ArrayList<>();
+        Instant completeFrom = logs.completeFrom();
+        claims.forEach((namespace, registries) -> registries.values().forEach(history -> {
+            Map<String, NamespaceLog> byLog = namespaces.getOrDefault(namespace, Map.of());
+            for (Claim claim : history.values()) {
+                // The next claim proves which revisions were committed. However, those revisions may belong to a claim
+                // in between, if that claim's records have aged out or are in a log that is known to be missing.
+                Map.Entry<Long, Claim> next = history.higherEntry(claim.number);
+                long committed = next == null ? claim.lastRevision() : next.getValue().openedAt;
+                boolean isComplete = claim.time.isAfter(completeFrom)
+                        && byLog.values().stream().allMatch(log -> log.isCompleteAfter(claim));
+                long last = isComplete ? committed : Math.min(committed, claim.lastRevision());
+                fault(namespace, claim, last).ifPresent(faults::add);
             }
-        }
-        return Optional.empty();
+        }));
+        return faults;
     }
 
-    private List<Claim> claims(String log, SortedMap<Long, Line> lines) {
-        List<Line> summaries = of(Kind.SUMMED_UP, lines);
-        List<Line> notCommitted = of(Kind.NOT_COMMITTED, lines);
-        SortedSet<Long> shutdowns = stops.getOrDefault(log, new TreeSet<>());
-        List<Claim> claims = new ArrayList<>();
-        long opened = 0;
-        for (Map.Entry<Long, Line> entry : lines.entrySet()) {
-            long seq = entry.getKey();
-            if (entry.getValue().kind() == Kind.NAMESPACE_OPENED) {
-                closeIf(!shutdowns.subSet(opened, seq).isEmpty(), claims);
-                claims.add(new Claim(log, entry.getValue(), summaries));
-                opened = seq;
-            } else if (!claims.isEmpty()
-                    && notCommitted.stream().noneMatch(range -> range.first() <= seq && seq <= range.last())) {
-                claims.get(claims.size() - 1).add(seq, entry.getValue());
-            }
-        }
-        closeIf(!shutdowns.tailSet(opened).isEmpty(), claims);
-        return claims;
-    }
-
-    private static List<Line> of(Kind kind, SortedMap<Long, Line> lines) {
-        return lines.values().stream().filter(line -> line.kind() == kind).toList();
-    }
-
-    private static void closeIf(boolean hasEnded, List<Claim> claims) {
-        if (hasEnded && !claims.isEmpty()) {
-            claims.get(claims.size() - 1).isClosed = true;
-        }
-    }
-
-    /**
-     * Checks that the gateway logged exactly the revisions that belong to the given ownership period, which ends at
-     * revision {@code end}. Returns a description of the first mismatch, or empty if there is none.
-     */
-    private static Optional<String> fault(String namespace, Claim claim, long end) {
-        Map.Entry<Long, Long> first = claim.lines.firstEntry();
+    private static Optional<String> fault(String namespace, Claim claim, long last) {
+        Map.Entry<Long, Long> first = claim.records.firstEntry();
         if (first != null && first.getKey() <= claim.openedAt) {
-            return Optional.of("revision " + first.getKey() + " of namespace " + namespace + " is recorded in line "
-                    + first.getValue() + " of " + claim.log
-                    + ", but the gateway that wrote this log did not own the namespace yet");
+            return Optional.of("revision " + first.getKey() + " of namespace " + namespace + " is in record "
+                    + first.getValue() + " of " + claim.log + ", but that gateway did not own the namespace yet");
         }
-        if (!claim.isClosed) {
-            // The gateway may have crashed during this ownership period, so skip the remaining checks. A crash can lose
-            // a line that summarizes registrations, or leave a logged change uncommitted.
+        // A summary is written seconds after its commits, so only a graceful shutdown ensures that it is in the log.
+        long end = claim.summarizedAfter == null || claim.hasStoppedGracefully
+                ? last
+                : Math.min(last, claim.summarizedAfter);
+        if (end <= claim.openedAt) {
             return Optional.empty();
         }
-        Map.Entry<Long, Long> later = claim.lines.higherEntry(end);
-        if (later != null) {
-            return Optional.of("revision " + later.getKey() + " of namespace " + namespace + " is recorded in line "
-                    + later.getValue() + " of " + claim.log
-                    + ", but another gateway owned the namespace at that revision");
-        }
-        long last = end < Long.MAX_VALUE ? end : claim.lines.isEmpty() ? 0 : claim.lines.lastKey();
-        for (long revision = claim.openedAt + 1; revision <= last; revision++) {
-            if (!claim.has(revision)) {
-                return Optional.of(
-                        "revision " + revision + " of namespace " + namespace + " is missing; it should be recorded in "
-                                + claim.log + ", the log of the gateway that owned the namespace at that time");
-            }
-        }
-        return Optional.empty();
+        RangeSet<Long> missing = TreeRangeSet.create(List.of(Range.closedOpen(claim.openedAt + 1, end + 1)));
+        claim.records.keySet().forEach(revision -> missing.remove(Range.closedOpen(revision, revision + 1)));
+        claim.summarized.forEach(missing::removeAll);
+        return missing.asRanges().stream()
+                .findFirst()
+                .map(gap -> "revision " + gap.lowerEndpoint() + " of namespace " + namespace
+                        + " is in none of the logs; the last known owner before that revision wrote " + claim.log);
     }
 }

@@ -86,7 +86,7 @@ final class EventDescriber {
     private EventKind kind() {
         boolean isRefused = text("outcome").equals("refused");
         return switch (event.kind()) {
-            case CHANGE, NOT_COMMITTED -> EventKind.CHANGE;
+            case CHANGE, NOT_COMMITTED, SUMMARIZING -> EventKind.CHANGE;
             case CONNECTION, TOKEN -> isRefused ? EventKind.REFUSAL : EventKind.ACCESS;
             case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> EventKind.REFUSAL;
             case SUMMED_UP ->
@@ -95,6 +95,8 @@ final class EventDescriber {
             case SIGN_IN, SIGN_OUT, CONSOLE_ACTION -> EventKind.CONSOLE;
             case GATEWAY_STARTED,
                     GATEWAY_STOPPED,
+                    CLUSTER_JOINED,
+                    CLUSTER_MEMBER,
                     NAMESPACE_OPENED,
                     NAMESPACE_CLOSED,
                     FILE_BEGUN,
@@ -126,6 +128,9 @@ final class EventDescriber {
         return switch (event.kind()) {
             case GATEWAY_STARTED -> "the gateway started, version " + text("version");
             case GATEWAY_STOPPED -> "the gateway stopped";
+            case CLUSTER_JOINED -> "the gateway joined the gateway cluster as " + text("gateway");
+            case CLUSTER_MEMBER -> "gateway " + text("member") + " was running at " + text("seen");
+            case SUMMARIZING -> "the gateway started to summarize repeated registrations";
             case NAMESPACE_OPENED -> "the gateway started serving the namespace at revision " + text("revision");
             case NAMESPACE_CLOSED -> "the gateway stopped serving the namespace";
             case FILE_BEGUN -> "audit log file " + text("file") + " was started";

@@ -9,6 +9,7 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Reachability;
+import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.Slots;
@@ -22,6 +23,7 @@ import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RosterListener;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
@@ -83,6 +85,7 @@ public final class ClusterCoordinator implements PeerLinks.Membership, Reloadabl
             Clock clock,
             Ticker ticker,
             Alarms alarms,
+            RosterListener rosterListener,
             Consumer<AutoCloseable> closeOnShutdown)
             throws IOException {
         this.startupConfig = config;
@@ -101,7 +104,10 @@ public final class ClusterCoordinator implements PeerLinks.Membership, Reloadabl
         store = new EtcdStore(
                 etcd, keys, seen, slots, List.of(membership, slots), random, EtcdStore.TimeSource.real(ticker));
         slots.releaseStaleClaims();
-        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, ownershipTimer);
+        rosterListener.joined(seen.gateway(), store.registryId());
+        Roster roster =
+                new Roster(etcd, keys, seen.gateway(), config.get(Setting.AUDIT_RETENTION), clock, rosterListener);
+        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, ownershipTimer);
         peers = new PeerDirectory(
                 membership, slots, new PeerFailureDetector(etcd, membership, slots::owners, requestExecutor));
         EtcdConsoleStore consoleStore = new EtcdConsoleStore(etcd, prefix);

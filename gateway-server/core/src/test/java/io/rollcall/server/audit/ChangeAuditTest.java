@@ -11,6 +11,7 @@ import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.FakeRegistryStore;
@@ -31,11 +32,13 @@ class ChangeAuditTest extends AuditTrailFixture {
 
     private final FakeRegistryStore store = new FakeRegistryStore();
     private final List<List<String>> eventsAtCommit = new ArrayList<>();
+    private ChangeAudit audit;
     private Registry registry;
+    private boolean isInDoubt;
 
     @BeforeEach
     void setUp() throws Exception {
-        ChangeAudit audit = new ChangeAudit(trail, limiter, clock);
+        audit = new ChangeAudit(trail, limiter, clock);
         registry = Registry.open(
                 new ObservingStore(), audit, List.of(ALPHA, BETA), List.of(audit), clock, System::nanoTime);
     }
@@ -55,6 +58,14 @@ class ChangeAuditTest extends AuditTrailFixture {
         public void commit(List<NamespaceChanges> batch) throws IOException {
             eventsAtCommit.add(directory.events());
             store.commit(batch);
+            if (isInDoubt) {
+                throw new CommitInDoubtException("the reply was lost", new IOException());
+            }
+        }
+
+        @Override
+        public boolean resolveCommit() throws IOException {
+            throw new CommitInDoubtException("the store is unreachable", new IOException());
         }
     }
 
@@ -207,6 +218,24 @@ class ChangeAuditTest extends AuditTrailFixture {
             assertThat(line.get("count").asInt()).isEqualTo(1);
             assertThat(line.get("last_incarnation").asLong()).isEqualTo(25);
         });
+    }
+
+    @Test
+    void inASharedRegistry_summariesAreAnnouncedInAdvance_andIncludeACommitInDoubtAtShutdown() throws Exception {
+        audit.shareRegistry("shared");
+        Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
+        Registrations.register(registry.of(ALPHA), NODE_1, 2, 21);
+        Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 22);
+        Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 23);
+        assertThat(eventsAtCommit.get(3)).endsWith("change", "summarizing");
+        isInDoubt = true;
+        assertRefused(
+                Refusal.STORE_UNAVAILABLE, () -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 24));
+        registry.close();
+        audit.finishSummaries();
+        trail.flush();
+        assertThat(lines("summarizing")).hasSize(1);
+        assertThat(lines("summed-up").get(0).get("last_incarnation").asLong()).isEqualTo(24);
     }
 
     @Test

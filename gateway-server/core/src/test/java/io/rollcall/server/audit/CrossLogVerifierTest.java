@@ -2,118 +2,181 @@ package io.rollcall.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the cross-check of the audit logs of two gateways that shared a registry. */
+/** Tests the cross-check of the audit logs of gateways that shared a registry. */
 class CrossLogVerifierTest {
-    private final CrossLogVerifier verifier = new CrossLogVerifier();
+    private final ClusterLogs logs = new ClusterLogs();
 
-    private void line(String log, long seq, String event, String fields) throws IOException {
-        verifier.read(
-                log, seq, "{\"seq\":" + seq + ",\"event\":\"" + event + "\",\"namespace\":\"alpha\"," + fields + "}");
+    private List<String> problems(String... gateways) {
+        CrossLogVerifier verifier = logs.read(List.of(gateways));
+        List<String> problems = new ArrayList<>(verifier.missingLogs().values());
+        problems.addAll(verifier.faults());
+        return problems;
     }
 
-    private void opened(String log, long seq, long claim, long revision) throws IOException {
-        line(log, seq, "namespace-opened", "\"revision\":" + revision + ",\"claim\":" + claim);
+    /** Starts a gateway, which opens the namespace at {@code from} and records the revisions up to {@code to}. */
+    private void own(String gateway, long claim, long from, long to) {
+        logs.start(gateway);
+        logs.opened(gateway, claim, from);
+        for (long revision = from + 1; revision <= to; revision++) {
+            logs.changed(gateway, revision);
+        }
     }
 
-    private void changed(String log, long seq, long revision) throws IOException {
-        line(log, seq, "change", "\"changes\":[{\"revision\":" + revision + "}]");
-    }
-
-    private void closed(String log, long seq) throws IOException {
-        line(log, seq, "namespace-closed", "\"x\":1");
-    }
-
-    /**
-     * Creates the logs of two gateways. Gateway "a" is killed after logging revision 3 but before committing it, and
-     * gateway "b" then takes over the namespace.
-     */
-    private void twoGateways() throws IOException {
-        opened("b", 1, 9, 2);
-        changed("b", 2, 3);
-        changed("b", 3, 4);
-        opened("a", 1, 5, 0);
-        changed("a", 2, 1);
-        changed("a", 3, 2);
-        changed("a", 4, 3);
+    private static String gap(long revision, String log) {
+        return "revision " + revision + " of namespace alpha is in none of the logs;"
+                + " the last known owner before that revision wrote " + log;
     }
 
     @Test
-    void eachRevisionInOneLog_verifies_evenAfterACrash() throws IOException {
-        twoGateways();
-        assertThat(verifier.fault()).isEmpty();
+    void aRecordWhoseCommitACrashPrevented_isAccepted_evenAfterARestartAndAGracefulStop() {
+        own("a", 5, 0, 3);
+        own("b", 9, 2, 4);
+        assertThat(problems("b", "a")).isEmpty();
+        logs.start("a");
+        logs.stop("a");
+        assertThat(problems("b", "a")).isEmpty();
     }
 
     @Test
-    void aRevisionInTwoLogs_isDetected() throws IOException {
-        twoGateways();
-        changed("b", 4, 2);
-        assertThat(verifier.fault()).hasValueSatisfying(fault -> assertThat(fault)
-                .isEqualTo("revision 2 of namespace alpha is recorded in line 4 of b, but the gateway"
-                        + " that wrote this log did not own the namespace yet"));
+    void aCommitInDoubt_isAccepted_ifTheGatewayExitsWithoutItsOutcome() {
+        own("a", 5, 0, 3);
+        logs.closed("a");
+        logs.stop("a");
+        own("b", 9, 2, 4);
+        assertThat(problems("a", "b")).isEmpty();
     }
 
     @Test
-    void aMissingRevision_isDetected_afterACleanHandover() throws IOException {
-        opened("a", 1, 5, 0);
-        changed("a", 2, 1);
-        closed("a", 4);
-        opened("b", 1, 9, 2);
-        assertThat(verifier.fault()).hasValueSatisfying(fault -> assertThat(fault)
-                .isEqualTo(
-                        "revision 2 of namespace alpha is missing; it should be recorded in a, the log of the gateway"
-                                + " that owned the namespace at that time"));
-        changed("a", 3, 2);
-        assertThat(verifier.fault()).isEmpty();
+    void aRevisionFromBeforeTheClaim_isDetected() {
+        own("a", 5, 0, 2);
+        own("b", 9, 2, 4);
+        logs.changed("b", 2);
+        assertThat(problems("a", "b"))
+                .containsExactly(
+                        "revision 2 of namespace alpha is in record 4 of b, but that gateway did not own the namespace yet");
     }
 
     @Test
-    void aRevisionOfTheNextOwner_isDetected_afterACleanHandover() throws IOException {
-        twoGateways();
-        closed("a", 5);
-        assertThat(verifier.fault()).hasValueSatisfying(fault -> assertThat(fault)
-                .isEqualTo("revision 3 of namespace alpha is recorded in line 4 of a, but another gateway"
-                        + " owned the namespace at that revision"));
-        line("a", 6, "not-committed", "\"first_line\":4,\"last_line\":4");
-        assertThat(verifier.fault()).isEmpty();
+    void aMissingRevision_isDetected_evenAfterACrash() {
+        own("a", 5, 0, 1);
+        own("b", 9, 2, 2);
+        assertThat(problems("a", "b")).containsExactly(gap(2, "a"));
     }
 
     @Test
-    void aGracefullyStoppedGateway_mustHaveLoggedItsSummaries() throws IOException {
-        opened("a", 1, 5, 0);
-        changed("a", 2, 1);
-        changed("a", 3, 3);
-        verifier.read("a", 5, "{\"seq\":5,\"event\":\"gateway-stopped\"}");
-        assertThat(verifier.fault())
-                .hasValueSatisfying(fault -> assertThat(fault).startsWith("revision 2 of namespace alpha is missing"));
-        line("a", 4, "summed-up", "\"first_revision\":2,\"last_revision\":2");
-        assertThat(verifier.fault()).isEmpty();
-    }
-
-    /**
-     * The audit log summarizes repeated registrations in one line, which is written several seconds later. By then, the
-     * gateway may have given up and reacquired ownership of the namespace.
-     */
-    @Test
-    void aSummary_mayFollowTheNextClaim() throws IOException {
-        opened("a", 1, 5, 0);
-        closed("a", 2);
-        opened("a", 3, 9, 2);
-        line("a", 4, "summed-up", "\"first_revision\":1,\"last_revision\":2");
-        assertThat(verifier.fault()).isEmpty();
+    void aRetractedRecord_doesNotCount_evenIfTheRetractionFollowsTheNextClaim() {
+        own("a", 5, 0, 0);
+        long record = logs.changed("a", 1);
+        logs.opened("a", 9, 1);
+        assertThat(problems("a")).isEmpty();
+        logs.notCommitted("a", record);
+        assertThat(problems("a")).containsExactly(gap(1, "a"));
     }
 
     @Test
-    void uncommittedChanges_areIgnored_andSummarizedChangesCount() throws IOException {
-        opened("a", 1, 5, 0);
-        changed("a", 2, 1);
-        line("a", 3, "not-committed", "\"first_line\":2,\"last_line\":2");
-        changed("a", 4, 1);
-        line("a", 5, "summed-up", "\"first_revision\":2,\"last_revision\":4");
-        closed("a", 6);
-        opened("b", 1, 9, 4);
-        assertThat(verifier.fault()).isEmpty();
+    void aCrashMayLoseASummary_butAGracefulStopMayNot() {
+        own("a", 5, 0, 1);
+        logs.summarizing("a");
+        logs.closed("a");
+        own("b", 9, 4, 4);
+        assertThat(problems("a", "b")).isEmpty();
+        logs.summary("a", 2, 3);
+        logs.stop("a");
+        assertThat(problems("a", "b")).containsExactly(gap(4, "a"));
+    }
+
+    @Test
+    void aSummary_mayFollowTheNextClaim() {
+        own("a", 5, 0, 0);
+        logs.summarizing("a");
+        logs.opened("a", 9, 2);
+        logs.summary("a", 1, 2);
+        logs.stop("a");
+        assertThat(problems("a")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c"})
+    void aMissingLog_isNamed_whicheverOwnerWroteIt(String missing) {
+        own("a", 5, 0, 2);
+        own("b", 7, 2, 4);
+        own("c", 9, 4, 6);
+        logs.updateRoster("b");
+        assertThat(problems("a", "b", "c")).isEmpty();
+        assertThat(problems("abc".replace(missing, "").split("")))
+                .singleElement()
+                .asString()
+                .startsWith("the log of gateway " + missing + " (" + missing + ".example.org:8090) is missing");
+    }
+
+    @Test
+    void aLogThatWasDeletedAndStartedAgain_isNamed() {
+        own("a", 5, 0, 2);
+        own("b", 7, 2, 4);
+        logs.delete("a");
+        logs.start("a");
+        assertThat(problems("a", "b")).singleElement().asString().startsWith("an earlier log of gateway a (");
+    }
+
+    @Test
+    void aReplacedGateway_needsNoLog_onceItsRecordsHaveAgedOut() {
+        own("a", 5, 0, 2);
+        own("replaced", 7, 2, 4);
+        own("c", 9, 4, 6);
+        logs.elapse(ClusterLogs.RETENTION.minusHours(1));
+        logs.updateRoster("c");
+        assertThat(problems("a", "c")).singleElement().asString().contains("gateway replaced");
+        logs.elapse(Duration.ofHours(2));
+        logs.updateRoster("c");
+        assertThat(problems("a", "c")).isEmpty();
+    }
+
+    @Test
+    void aClaimThatRetentionDeleted_isNoGap() {
+        own("a", 5, 0, 2);
+        own("b", 7, 2, 4);
+        logs.opened("a", 9, 4);
+        logs.deleteUpTo("b", 2);
+        assertThat(problems("a", "b")).isEmpty();
+    }
+
+    @Test
+    void aRestoredRegistry_mayReuseRevisionsAndClaimNumbers() {
+        own("a", 5, 0, 2);
+        own("b", 9, 2, 6);
+        logs.restore();
+        own("a", 9, 1, 3);
+        assertThat(problems("a", "b")).isEmpty();
+    }
+
+    @Test
+    void aCopyOfALog_isNoFault_andDoesNotReplaceAnotherLog() {
+        own("a", 5, 0, 2);
+        own("b", 9, 2, 4);
+        CrossLogVerifier verifier = logs.read(List.of("b"));
+        logs.readInto(verifier, "b", "copy");
+        assertThat(verifier.faults()).isEmpty();
+        assertThat(verifier.missingLogs()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void aRevisionThatIsRecordedWhileTheLogsAreRead_isNoFault() throws Exception {
+        own("a", 5, 0, 1);
+        CrossLogVerifier verifier = logs.read(List.of("a"));
+        logs.changed("a", 2);
+        own("b", 9, 2, 2);
+        logs.readInto(verifier, "b", "b");
+        ClusterVerification.Logs both = again -> List.of("a", "b").forEach(log -> logs.readInto(again, log, log));
+        assertThat(ClusterVerification.of(verifier, both, Set.of()).isOk()).isTrue();
+        logs.truncateFrom("a", logs.head("a"));
+        assertThat(ClusterVerification.of(verifier, both, Set.of()).message()).contains(gap(2, "a"));
     }
 }

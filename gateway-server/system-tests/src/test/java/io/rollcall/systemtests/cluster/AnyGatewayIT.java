@@ -167,7 +167,7 @@ class AnyGatewayIT {
             other.shutDown();
             assertThat(Script.output("audit-verify", first.dataDir(), other.dataDir()))
                     .as("each change is in the audit log of the gateway that owned the namespace at the time")
-                    .contains("Each registry revision appears in exactly one of these audit logs.")
+                    .contains("The audit logs are consistent with each other.")
                     .contains("verify this directory separately with --head")
                     .doesNotContain("pass --head");
         }

@@ -1,8 +1,10 @@
 package io.rollcall.server.cluster.ownership;
 
 import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.etcd.EtcdStore;
 import java.io.IOException;
@@ -12,12 +14,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this gateway in the gateway cluster. Five times per second, the loop renews the gateway's etcd lease, claims or
- * releases slots, and publishes the gateway's membership record. Thread-safe.
+ * releases slots, and publishes the gateway's membership record and roster entry. Thread-safe.
  */
 public final class OwnershipLoop {
     private static final Logger log = LoggerFactory.getLogger(OwnershipLoop.class);
@@ -31,6 +34,7 @@ public final class OwnershipLoop {
     private final Membership membership;
     private final GatewayLease lease;
     private final MemberPublisher publisher;
+    private final Roster roster;
     private final ScheduledExecutorService timer;
     private boolean isEtcdReachable = true; // accessed only by the timer's thread
 
@@ -42,6 +46,7 @@ public final class OwnershipLoop {
             Membership membership,
             GatewayLease lease,
             MemberPublisher publisher,
+            Roster roster,
             ScheduledExecutorService timer) {
         this.rules = rules;
         this.store = store;
@@ -49,6 +54,7 @@ public final class OwnershipLoop {
         this.membership = membership;
         this.lease = lease;
         this.publisher = publisher;
+        this.roster = roster;
         this.timer = timer;
     }
 
@@ -77,7 +83,12 @@ public final class OwnershipLoop {
         }
         // Check again, because the watch may have reported a rollback while the calls above were blocked.
         if (isParticipating()) {
-            publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
+            // Add the address to the roster first, because a new membership record makes the others read the roster.
+            String address = publisher.nodeAddress();
+            roster.update(address, membership.all().stream().map(Member::id).collect(Collectors.toSet()));
+            if (!address.isEmpty()) {
+                publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
+            }
         }
     }
 

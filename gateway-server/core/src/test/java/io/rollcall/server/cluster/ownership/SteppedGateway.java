@@ -3,6 +3,8 @@ package io.rollcall.server.cluster.ownership;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.membership.Roster;
+import io.rollcall.server.registry.RosterListener;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdStore;
@@ -10,6 +12,7 @@ import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -44,7 +47,14 @@ public final class SteppedGateway {
         slots = new Slots(rules, etcd, keys, lease, membership, time, background);
         store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
         slots.releaseStaleClaims();
-        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, UNUSED_TIMER);
+        Roster roster = new Roster(
+                etcd,
+                keys,
+                membership.self(),
+                Duration.ofDays(30),
+                Clock.fixed(Instant.EPOCH.plus(Duration.ofDays(1)), ZoneOffset.UTC),
+                RosterListener.NONE);
+        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, UNUSED_TIMER);
     }
 
     public void tick() throws IOException {
