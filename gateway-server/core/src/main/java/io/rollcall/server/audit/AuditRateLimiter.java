@@ -1,5 +1,8 @@
 package io.rollcall.server.audit;
 
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.https.limits.TokenBuckets;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Clock;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class AuditRateLimiter {
     private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Map<Key, Bucket> buckets = new ConcurrentHashMap<>();
+    private final Map<Key, Limit> limits = new ConcurrentHashMap<>();
     private final RegistrationSummarizer registrations;
     private final Clock clock;
     private final LongSupplier nanos;
@@ -57,15 +60,14 @@ final class AuditRateLimiter {
         }
     }
 
-    private static final class Bucket {
-        private double tokens;
-        private long refilledAt;
+    private static final class Limit {
+        private final Bucket bucket;
         private long suppressed;
         private long summaryDueAt;
 
-        Bucket(Budget budget, long now) {
-            tokens = budget.burst;
-            refilledAt = now;
+        Limit(Budget budget, Ticker ticker) {
+            Duration interval = Duration.ofNanos(Math.round(WINDOW_NANOS / budget.perSecond));
+            bucket = TokenBuckets.of(budget.burst, 1, interval, ticker);
         }
     }
 
@@ -84,18 +86,14 @@ final class AuditRateLimiter {
     /** Like the method above, but with a separate bucket for the given caller, who must have been authenticated. */
     boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
         long now = nanos.getAsLong();
-        Bucket bucket =
-                buckets.computeIfAbsent(new Key(kind, namespace, reason, caller), key -> new Bucket(budget, now));
-        synchronized (bucket) {
-            double earned = (now - bucket.refilledAt) * budget.perSecond / WINDOW_NANOS;
-            bucket.tokens = Math.min(budget.burst, bucket.tokens + earned);
-            bucket.refilledAt = now;
-            if (bucket.tokens >= 1) {
-                bucket.tokens--;
-                return true;
-            }
-            if (bucket.suppressed++ == 0) {
-                bucket.summaryDueAt = now + budget.summaryPeriod.toNanos();
+        Limit limit = limits.computeIfAbsent(
+                new Key(kind, namespace, reason, caller), key -> new Limit(budget, nanos::getAsLong));
+        if (limit.bucket.tryConsume(1)) {
+            return true;
+        }
+        synchronized (limit) {
+            if (limit.suppressed++ == 0) {
+                limit.summaryDueAt = now + budget.summaryPeriod.toNanos();
             }
             return false;
         }
@@ -118,11 +116,11 @@ final class AuditRateLimiter {
     private List<AuditEvent> drain(boolean includeUnfinished) {
         long now = nanos.getAsLong();
         List<AuditEvent> summaries = new ArrayList<>();
-        buckets.forEach((key, bucket) -> {
-            synchronized (bucket) {
-                if (bucket.suppressed > 0 && (includeUnfinished || bucket.summaryDueAt - now <= 0)) {
-                    summaries.add(summary(key, bucket.suppressed));
-                    bucket.suppressed = 0;
+        limits.forEach((key, limit) -> {
+            synchronized (limit) {
+                if (limit.suppressed > 0 && (includeUnfinished || limit.summaryDueAt - now <= 0)) {
+                    summaries.add(summary(key, limit.suppressed));
+                    limit.suppressed = 0;
                 }
             }
         });
