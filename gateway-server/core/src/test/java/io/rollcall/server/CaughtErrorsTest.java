@@ -31,13 +31,14 @@ class CaughtErrorsTest {
      * Matches the files that contain the outermost code of the process, a thread or a call. Only these files may catch
      * an error without rethrowing it. All other code must use {@code CatchAll}.
      */
-    private static final Pattern OUTERMOST = Pattern.compile(
-            ".*/(server/\\w+|watchdog/\\w+|RefusalInterceptor|Replies|HttpSdService|Watcher|RemoteJwks)\\.java");
+    private static final Pattern OUTERMOST =
+            Pattern.compile(".*/(server/\\w+|watchdog/\\w+|RefusalInterceptor|Replies|Watcher|RemoteJwks"
+                    + "|HttpSdService|TargetsHandler)\\.java");
 
     /** Matches a catch block that checks for an {@code OutOfMemoryError}, or calls a method that performs the check. */
     private static final Pattern CHECKS =
             Pattern.compile("OutOfMemory\\.exit|\\.refuse(BeforeStart)?\\(e|refusalFor\\(e\\)|failedUnexpectedly\\(e\\)"
-                    + "|reply\\.failed\\(e\\)|onError\\(e\\)|halt\\.accept");
+                    + "|(reply|writer)\\.failed\\(e\\)|onError\\(e\\)|halt\\.accept");
 
     private static final Pattern PLAIN_SCHEDULER =
             Pattern.compile("Executors\\.new\\w*Scheduled|new ScheduledThreadPoolExecutor");

@@ -2,6 +2,7 @@ package io.rollcall.server.api.httpsd;
 
 import io.rollcall.https.ClientIdentityTracker;
 import io.rollcall.https.SecurityHeaders;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -105,6 +106,7 @@ final class TargetsHandler<C> extends Handler.Abstract {
 
         @Override
         public void failed(Throwable thrown) {
+            var unused = OutOfMemory.exitOrRefuse(thrown); // The error may be wrapped in an exception.
             if (thrown instanceof Error error) {
                 onError.accept(error);
             }

@@ -16,6 +16,7 @@ import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import java.time.Duration;
@@ -160,7 +161,10 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                                 .map(NamespaceRegistry::state)
                                 .map(state -> state.revision())
                                 .orElse(0L)))
-                .exceptionally(refused -> HeartbeatOutcome.newBuilder())
+                .exceptionally(refused -> {
+                    var unused = OutOfMemory.exitOrRefuse(refused); // The future would swallow the error.
+                    return HeartbeatOutcome.newBuilder();
+                })
                 .thenApply(outcome -> outcome.setNumber(heartbeat.getNumber()).build());
     }
 }
