@@ -1,134 +1,305 @@
 package io.rollcall.server;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.api.GatewayService;
+import io.rollcall.server.api.NodePort;
+import io.rollcall.server.api.httpsd.HttpSdPort;
 import io.rollcall.server.api.xds.XdsApi;
-import io.rollcall.server.auth.ConnectionSweeper;
+import io.rollcall.server.api.xds.XdsContext;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.auth.Auth;
+import io.rollcall.server.auth.trust.CertificateBlocklist;
+import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.console.AdmissionConsole;
+import io.rollcall.server.console.ConsoleChanges;
+import io.rollcall.server.console.ConsoleServer;
+import io.rollcall.server.console.GatewayReports;
+import io.rollcall.server.console.HeartbeatRecorder;
+import io.rollcall.server.console.NodeViews;
+import io.rollcall.server.console.OverviewConsole;
+import io.rollcall.server.console.QuotaUsage;
 import io.rollcall.server.console.RegistryActions;
-import io.rollcall.server.console.RemoteRegistry;
+import io.rollcall.server.console.RegistryConsole;
 import io.rollcall.server.console.history.LastHour;
-import io.rollcall.server.error.NoOwnerRetry;
-import io.rollcall.server.error.Refusal;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.QuotaOverrides;
+import io.rollcall.server.liveness.DuplicateNodeDetector;
+import io.rollcall.server.liveness.LeaseSweeper;
+import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.alarm.OpenFilesAlarm;
+import io.rollcall.server.ops.health.Readiness;
+import io.rollcall.server.ops.health.ServingState;
 import io.rollcall.server.ops.logging.LogLevel;
+import io.rollcall.server.ops.logging.OpenFilesLogFilter;
+import io.rollcall.server.ops.metrics.GatewayMetrics;
 import io.rollcall.server.ops.reload.FileWatch;
 import io.rollcall.server.ops.reload.HangUpSignal;
+import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.reload.Reloader;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
-import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
+import io.rollcall.server.ops.reload.RestartCheck;
+import io.rollcall.server.ops.system.OpenFiles;
+import io.rollcall.server.ops.system.Version;
+import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.ops.watchdog.Watchdog;
+import io.rollcall.server.registry.AuditEnd;
+import io.rollcall.server.registry.LeaderClaims;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.sqlite.LostDatabases;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.transport.CertificateReloader;
 import io.rollcall.server.transport.EventLoops;
+import io.rollcall.server.transport.GrpcEndpoint;
 import io.rollcall.server.transport.TlsLibrary;
+import io.rollcall.server.watch.Feed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A running gateway. It starts its components in the order below, and each component depends only on earlier ones. On
- * shutdown, or if startup fails, it closes the components in reverse order.
+ * A running gateway. This class only creates the features and connects them.
  *
- * <pre>
- *   {@link CoreComponents}       the data directory, audit log, alarms and shared threads
- *   {@link IdentityComponents}   the trust policies and quotas of the namespaces
- *   {@link RegistryComponents}   the store, the registry, and its listeners (leases, watchers, console)
- *   {@link XdsApi}               xDS for service meshes, if the xDS jar is on the class path
- *   {@link NodePort}             the gRPC endpoint for nodes
- *   {@link PeerPort}             the gRPC endpoint for writes and heartbeats that other gateways forward
- *   {@link ConsolePort}          the web console and the metrics endpoint
- *   {@link HttpSdPort}           Prometheus HTTP service discovery
- *   {@link #serve}               opens the node port, then starts the periodic checks, reloader and watchdog
- * </pre>
- *
- * <p>A change takes effect only after it has been written to the audit log. A call from a node passes through these
- * stages:
- *
- * <pre>
- *   TLS -> error reporting -> authentication -> authorization -> quotas -> GatewayService -> registry
- * </pre>
+ * <p>The constructor and {@link #serve} list the features in the order in which they start. The {@link Lifecycle} stops
+ * them in the reverse order, on shutdown or if a later feature fails to start.
  */
 public final class Gateway implements AutoCloseable {
-    private static final Duration FIFTH_OF_A_SECOND = Duration.ofMillis(200);
-    private static final Duration ONE_SECOND = Duration.ofSeconds(1);
-    private static final Duration TWO_SECONDS = Duration.ofSeconds(2);
-    private static final Duration FIVE_SECONDS = Duration.ofSeconds(5);
+    private final GatewayConfig config;
+    private final Lifecycle lifecycle;
+    private final Clock clock;
+    private final Ticker ticker;
+    private final ConsoleChanges consoleChanges = new ConsoleChanges();
+    private final LeaderClaims claims = new LeaderClaims();
 
-    private final String host;
-    private final CoreComponents core;
-    private final Reloader reloader;
-    private final IdentityComponents identity;
-    private final RegistryComponents parts;
+    private final Alarms alarms;
+    private final ServingState serving;
+    private final Watchdog watchdog;
+    private final Audit audit;
+    private final SharedExecutors threads;
+    private final Cluster cluster;
+    private final QuotaOverrides quotaOverrides;
+    private final NamespaceQuotas quotas;
+    private final CertificateBlocklist blocklist;
+    private final Auth auth;
+    private final Leases leases;
+    private final Feed feed;
+    private final LastHour lastHour;
+    private final Registry registry;
+    private final LeaseSweeper sweeper;
+    private final Forwarding forwarding;
+    private final Readiness readiness;
+    private final GatewayService service;
     private final XdsApi xds;
-    private final NodePort nodes;
-    private final Optional<Peers> peers;
-    private final Optional<PeerPort> peerPort;
-    private final ConsolePort console;
-    private final HttpSdPort discovery;
-    private final Closer closer;
+    private final GatewayMetrics metrics;
+    private final NodePort nodePort;
+    private final RegistryActions actions;
+    private final ConsoleServer console;
+    private final HttpSdPort httpSd;
+    private final Reloader reloader;
 
-    private Gateway(GatewayConfig config, GatewayDependencies dependencies, Closer closer) throws IOException {
-        this.closer = closer;
-        this.host = config.get(Setting.HOST);
-        this.core = new CoreComponents(config, dependencies, closer);
-        // Start watching the certificate files before they are read, so that a change in between is not missed.
-        FileWatch certificateFiles = FileWatch.loaded(CertificateReloader.files(config));
-        this.identity = new IdentityComponents(config, core);
-        this.parts = new RegistryComponents(config, dependencies, core, identity, closer);
-        this.xds = XdsApi.find(parts.xdsContext(core, identity));
-        this.peers = Peers.of(config, core);
-        this.nodes = new NodePort(config, core, identity, parts, xds, peers, closer);
-        RegistryActions actions = new RegistryActions(
-                parts.registry,
-                peers.<RemoteRegistry>map(it -> it.links::act).orElse(RemoteRegistry.NONE),
-                peers.map(it -> it.noOwnerRetry).orElse(NoOwnerRetry.NONE),
-                core.clock);
-        this.peerPort = peers.map(it -> new PeerPort(config, core, parts, nodes, actions, it, closer));
-        this.console = new ConsolePort(config, core, identity, parts, actions, xds, nodes, closer);
-        this.discovery = new HttpSdPort(config, core, identity, parts, nodes, console, closer);
-        this.reloader = new Reloader(config, core.reports, reloadables(config, certificateFiles));
+    /**
+     * The gateway's external dependencies, which tests can replace.
+     *
+     * @param clock the wall clock, used for displayed times and the validity periods of credentials
+     * @param ticker the monotonic clock, used for durations and deadlines
+     * @param storeDecorator a function that wraps the registry store
+     * @param extraListeners registry listeners that are notified of each commit after all other listeners, but before
+     *     callers receive their replies
+     * @param watchdogLimit the number of seconds without progress after which a thread is considered hung
+     */
+    record Dependencies(
+            Clock clock,
+            Ticker ticker,
+            UnaryOperator<RegistryStore> storeDecorator,
+            List<RegistryListener> extraListeners,
+            int watchdogLimit) {
+
+        static Dependencies defaults() {
+            return new Dependencies(
+                    Clock.systemUTC(),
+                    Ticker.systemTicker(),
+                    UnaryOperator.identity(),
+                    List.of(),
+                    Watchdog.DEFAULT_LIMIT);
+        }
+
+        Dependencies withStoreDecorator(UnaryOperator<RegistryStore> decorator) {
+            return new Dependencies(clock, ticker, decorator, extraListeners, watchdogLimit);
+        }
+
+        Dependencies withExtraListener(RegistryListener listener) {
+            return new Dependencies(clock, ticker, storeDecorator, List.of(listener), watchdogLimit);
+        }
+
+        Dependencies withClocks(Clock otherClock, Ticker otherTicker) {
+            return new Dependencies(otherClock, otherTicker, storeDecorator, extraListeners, watchdogLimit);
+        }
+
+        Dependencies watchdogLimit(int seconds) {
+            return new Dependencies(clock, ticker, storeDecorator, extraListeners, seconds);
+        }
     }
 
     /**
-     * Creates all components and starts serving. If this method throws, it leaves no resource open.
+     * Creates all features and starts serving. If this method throws, it leaves no resource open.
      *
      * @throws IOException if a native library, a file, a port or the store cannot be used
      * @throws IllegalArgumentException if a certificate, key or trust bundle is invalid; the message names the file
      */
     public static Gateway start(GatewayConfig config) throws IOException {
-        return start(config, GatewayDependencies.defaults());
+        return start(config, Dependencies.defaults());
     }
 
-    /** Like {@link #start(GatewayConfig)}, but lets tests replace dependencies to inject failures. */
-    static Gateway start(GatewayConfig config, GatewayDependencies dependencies) throws IOException {
-        requireNativeLibraries(config);
-        Closer closer = new Closer();
+    static Gateway start(GatewayConfig config, Dependencies dependencies) throws IOException {
+        // Load the native libraries before any file is opened, so that their failure is not reported as a file error.
+        TlsLibrary.require();
+        SqliteLibrary.require();
+        Lifecycle lifecycle = new Lifecycle();
         try {
-            Gateway gateway = new Gateway(config, dependencies, closer);
+            Gateway gateway = new Gateway(config, dependencies, lifecycle);
             gateway.serve();
             return gateway;
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            closer.closeAfter(e);
+            lifecycle.closeAfter(e);
             throw e;
         }
     }
 
-    /**
-     * Loads the native libraries before any file is opened, so that a loading failure is not reported as a file error.
-     */
-    private static void requireNativeLibraries(GatewayConfig config) throws IOException {
-        TlsLibrary.require();
-        if (config.isEmbedded()) {
-            SqliteLibrary.require();
-        }
+    private Gateway(GatewayConfig config, Dependencies dependencies, Lifecycle lifecycle) throws IOException {
+        this.config = config;
+        this.lifecycle = lifecycle;
+        clock = dependencies.clock();
+        ticker = dependencies.ticker();
+        // Start watching the certificate files before they are read, so that a change in between is not missed.
+        FileWatch certificateFiles = FileWatch.loaded(CertificateReloader.files(config));
+
+        // The process and its storage
+        Path dataDir = lifecycle
+                .register(DataDirectory.lock(config.get(Setting.DATA_DIR)))
+                .path();
+        alarms = new Alarms(clock, consoleChanges::reported);
+        lifecycle.register(OpenFilesLogFilter.install(alarms));
+        serving = new ServingState(alarms);
+        serving.checkExitOnOutOfMemory();
+        watchdog = new Watchdog(dependencies.watchdogLimit(), serving);
+        LostDatabases.requireNone(config, dataDir);
+        Optional<AuditEnd> storedAuditEnd =
+                config.isEmbedded() ? Optional.of(SqliteStore.auditEnd(dataDir)) : Optional.empty();
+        audit = lifecycle.register(
+                Audit.open(dataDir, config.settings(), clock, ticker::read, Version.current(), alarms, storedAuditEnd));
+        audit.onEvent(consoleChanges::reported);
+        ReloadReports reports = new ReloadReports(alarms, audit.reloads());
+        threads = lifecycle.register(new SharedExecutors(watchdog));
+        cluster = lifecycle.register(Cluster.open(config, dataDir, audit, alarms, clock, ticker));
+
+        // Who may call, and how much
+        quotaOverrides = new QuotaOverrides(cluster.consoleStore());
+        quotas = new NamespaceQuotas(config.quotas(), quotaOverrides);
+        quotaOverrides.onChange(namespace -> {
+            quotas.refresh();
+            consoleChanges.reported(Optional.of(namespace));
+        });
+        quotas.refresh(); // Another gateway may have changed an override before the listener was added.
+        blocklist = new CertificateBlocklist(cluster.consoleStore());
+        TrustPolicies policies = new TrustPolicies(blocklist::contains);
+        blocklist.onChange(namespace -> {
+            policies.advanceGeneration(namespace);
+            consoleChanges.reported(Optional.of(namespace));
+        });
+        auth = Auth.start(
+                config.identity(), policies, quotas::maxConnections, audit.access(), reports, threads, clock, ticker);
+
+        // The registry, and the listeners that follow its changes
+        leases = new Leases(ticker);
+        feed = new Feed(namespace -> quotas.of(namespace).watchers(), threads.watchers, ticker);
+        lastHour = new LastHour(config.get(Setting.HISTORY_MEMORY), clock);
+        DuplicateNodeDetector duplicates =
+                new DuplicateNodeDetector(alarms, config.get(Setting.HEARTBEAT_INTERVAL), ticker);
+        List<RegistryListener> listeners = new ArrayList<>(
+                List.of(leases, claims, feed, lastHour, consoleChanges, audit.namespaces(), duplicates));
+        listeners.addAll(dependencies.extraListeners());
+        RegistryStore store = dependencies.storeDecorator().apply(cluster.registryStore());
+        registry =
+                lifecycle.register(Registry.open(store, audit.changes(), policies.served(), listeners, clock, ticker));
+        cluster.join(registry);
+        policies.onServed(registry::serve, registry::unserve);
+        sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
+        forwarding = lifecycle.register(cluster.forwarding(registry, leases, audit, reports, threads));
+        readiness = new Readiness(
+                serving,
+                cluster,
+                forwarding,
+                registry,
+                config.isDurable() ? namespace -> true : sweeper::hasCompleteNodeList);
+
+        // The APIs
+        service = GatewayService.create(
+                config.settings().leases(),
+                registry,
+                leases,
+                claims,
+                feed,
+                duplicates,
+                quotas,
+                forwarding,
+                readiness,
+                alarms,
+                threads,
+                clock,
+                ticker);
+        xds = XdsApi.find(new XdsContext(
+                feed, audit.xds(), namespace -> quotas.of(namespace).bufferedBytes(), threads.timers, clock, ticker));
+        metrics = lifecycle.register(
+                new GatewayMetrics(registry, auth.connections(), policies, auth.tokens(), xds, audit, alarms));
+        nodePort = lifecycle.register(new NodePort(
+                config,
+                service,
+                xds,
+                auth,
+                quotas,
+                registry,
+                forwarding,
+                serving,
+                metrics,
+                audit,
+                alarms,
+                threads,
+                clock,
+                ticker));
+        actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), clock);
+        console = lifecycle.register(new ConsoleServer(config));
+        console.start(cluster, consoleBackend(), audit, readiness, metrics);
+        httpSd = lifecycle.register(new HttpSdPort(
+                config,
+                auth,
+                nodePort.admission(),
+                nodePort.refusals(),
+                registry,
+                readiness,
+                audit,
+                threads.lists,
+                console.threads()::requestFailed,
+                ticker));
+
+        reloader = new Reloader(config, reports, reloadables(certificateFiles, reports));
     }
 
     /**
@@ -136,133 +307,131 @@ public final class Gateway implements AutoCloseable {
      * nodes could register with a gateway that later fails to start because another port cannot be opened.
      */
     private void serve() {
-        core.serving.markStarted();
-        updateNodeServiceHealth();
-        peerPort.ifPresent(PeerPort::start);
-        closer.register(nodes.endpoint).start();
-        if (peers.isPresent()) {
-            closer.register(this::disconnectNodes);
+        serving.markStarted();
+        readiness.updateGrpcHealth();
+        forwarding.start(
+                nodePort.interceptors().ofPeerPort(),
+                service.forwardedWrites(nodePort.interceptors()),
+                service.renewer(),
+                actions);
+        lifecycle.register(nodePort.endpoint()).start();
+        lifecycle.register(() -> forwarding.drain(nodePort::disconnectNodes));
+        // The feed closes before the node port, so that it can notify watchers while their connections are open.
+        lifecycle.register(feed);
+        // The sweeper starts after the node port, so that startup time does not count against the leases. It stops
+        // before the port closes, so that it does not suspect the nodes that the shutdown disconnects.
+        List<EventLoops> eventLoops = new ArrayList<>(forwarding.eventLoops());
+        eventLoops.add(nodePort.eventLoops());
+        lifecycle.register(sweeper).start(() -> EventLoops.whenAllCaughtUp(eventLoops));
+        lifecycle.register(reloader).start();
+        schedulePeriodicTasks();
+        cluster.advertise(nodePort.endpoint().port(), console.port());
+        lifecycle.register(cluster::leave);
+        lifecycle.register(serving::markShuttingDown);
+
+        // The shared executors have already registered their threads.
+        Stream.of(
+                        registry.writerHeartbeat(),
+                        sweeper.threadHeartbeat(),
+                        reloader.heartbeat(),
+                        console.threads().threadHeartbeat())
+                .forEach(watchdog::watch);
+        audit.threadHeartbeats().forEach(watchdog::watch);
+        eventLoops.forEach(loops -> loops.registerWith(watchdog));
+        lifecycle.register(watchdog).start();
+    }
+
+    private void schedulePeriodicTasks() {
+        OpenFilesAlarm openFiles = new OpenFilesAlarm(alarms, OpenFiles::count, OpenFiles.limit());
+        threads.repeat(openFiles::check, Duration.ofSeconds(1));
+        threads.repeat(feed::notifyProgress, Duration.ofSeconds(5));
+        threads.repeat(readiness::updateGrpcHealth, Duration.ofMillis(200));
+        threads.repeat(this::disconnectNodesIfOutdated, Duration.ofMillis(200));
+        threads.repeat(
+                () -> lastHour.sample(
+                        service::acknowledgedHeartbeats,
+                        leases::heartbeatAgeP99Millis,
+                        metrics.handlingTimes()::p99Micros),
+                LastHour.INTERVAL);
+    }
+
+    /** An outdated gateway cannot read new changes, so the nodes that stayed connected would never receive one. */
+    private void disconnectNodesIfOutdated() {
+        if (cluster.isOutdated()) {
+            nodePort.disconnectNodes();
         }
-        // The closer closes resources in reverse order, so the change feed closes before the node port. The feed can
-        // therefore notify watchers of the shutdown while their connections are still open.
-        closer.register(parts.feed);
-        // Start the lease sweeper (the task that expires node leases) after the node port opens, so that startup time
-        // does not count against the leases. On shutdown, the sweeper stops before the port closes, so that the sweeper
-        // does not mark the disconnected nodes as suspected.
-        closer.register(parts.sweeper)
-                .start(() -> CompletableFuture.allOf(
-                        eventLoops().map(EventLoops::whenCaughtUp).toArray(CompletableFuture<?>[]::new)));
-        closer.register(reloader).start();
-        ConnectionSweeper credentials = new ConnectionSweeper(identity.connections, core.threads.sweeps, core.ticker);
-        identity.policies.onChange(credentials::sweepSoon);
-        var unused = core.threads.sweeps.scheduleWithFixedDelay(credentials::sweep, 1, 1, TimeUnit.SECONDS);
-        periodicTasks().forEach(core.threads::repeat);
-        core.cluster.ifPresent(cluster -> {
-            cluster.advertiseAddresses(host, nodes.endpoint.port(), console.console.port(), console.externalUrl);
-            closer.register(cluster::leave);
-        });
-        closer.register(core.serving::markShuttingDown);
-        criticalThreads().forEach(core.watchdog::watch);
-        eventLoops().forEach(loops -> loops.registerWith(core.watchdog));
-        closer.register(core.watchdog).start();
     }
 
-    /** Returns the event loops on which heartbeats arrive, from nodes and from other gateways. */
-    private Stream<EventLoops> eventLoops() {
-        return Stream.concat(Stream.of(nodes.sockets.eventLoops()), peerPort.map(port -> port.eventLoops).stream());
+    /** Connects the console to the features that it shows and controls. */
+    private RegistryConsole consoleBackend() {
+        HeartbeatRecorder heartbeats = new HeartbeatRecorder(
+                leases,
+                (namespace, node) -> registry.find(namespace)
+                        .flatMap(found -> found.state().node(node))
+                        .map(Node::session)
+                        .orElse(null),
+                ticker,
+                clock);
+        threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
+        NodeViews views = new NodeViews(leases, claims, clock);
+        GrpcEndpoint endpoint = nodePort.endpoint();
+        GatewayReports reports = new GatewayReports(
+                registry,
+                views,
+                config.settings().leases(),
+                heartbeats,
+                new QuotaUsage(
+                        quotas, quotaOverrides, auth.connections()::count, feed::watchers, nodePort.admission()::usage),
+                new GatewayReports.Credentials(auth.connections(), auth.policies(), endpoint::certificates),
+                xds,
+                audit,
+                cluster::status);
+        return new RegistryConsole(
+                registry,
+                views,
+                reports,
+                actions,
+                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock),
+                sweeper::massFailure,
+                config.settings().leases(),
+                consoleChanges,
+                alarms,
+                new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
+                new RegistryConsole.Addresses(this::address, console::externalAddress),
+                clock);
     }
 
-    /**
-     * Closes the nodes' heartbeat streams, which never complete on their own. Sends an HTTP/2 GOAWAY first, so that
-     * clients do not reopen the streams on this gateway.
-     */
-    private void disconnectNodes() {
-        nodes.endpoint.stopAccepting();
-        identity.connections.closeStreams(
-                Refusal.SHUTTING_DOWN.because("the gateway is shutting down; connect to another gateway"));
-    }
-
-    /**
-     * Returns the components that must be reloaded after a change to the configuration file or to a credential file,
-     * such as a certificate.
-     */
-    private List<Reloadable> reloadables(GatewayConfig config, FileWatch certificateFiles) {
-        List<Reloadable> parts = new ArrayList<>(List.of(
-                new RestartCheck(config, core.clock), // This check comes first, so that a refusal changes nothing.
+    /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */
+    private List<Reloadable> reloadables(FileWatch certificateFiles, ReloadReports reports) {
+        List<Reloadable> features = new ArrayList<>(List.of(
+                // This check comes first, so that a refusal changes nothing.
+                new RestartCheck(config, changed -> {
+                    ConsoleServer.checkCredentials(changed);
+                    Cluster.checkCredentials(changed, clock);
+                }),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
-                changed -> identity.quotas.replace(changed.quotas()),
+                changed -> quotas.replace(changed.quotas()),
                 new CertificateReloader(
                         config,
                         certificateFiles,
                         this::installCertificate,
-                        nodes.endpoint::certificateExpiry,
-                        core.reports,
-                        core.clock),
-                identity.reload));
-        peers.ifPresent(parts::add);
-        core.cluster.ifPresent(parts::add);
-        return parts;
+                        nodePort.endpoint()::certificateExpiry,
+                        reports,
+                        clock),
+                auth.reloader(),
+                cluster));
+        features.addAll(forwarding.reloadables());
+        return features;
     }
 
     /**
-     * Installs a new server certificate on three ports: the node port, the console port and the service discovery port.
-     * The node port has the strictest checks, so it validates the files before any port switches to the new
-     * certificate.
+     * The node port has the strictest checks, so it validates the files before any port switches to the certificate.
      */
     private void installCertificate(Path certificate, Path key) throws IOException {
-        Runnable applyToEndpoint = nodes.endpoint.prepareCertificate(certificate, key);
-        console.console.reloadCertificate(certificate, key);
-        discovery.reloadCertificate(certificate, key);
-        applyToEndpoint.run();
-    }
-
-    /** Returns the periodic tasks. They share one timer thread and must not block. */
-    private List<SharedExecutors.PeriodicTask> periodicTasks() {
-        return List.of(
-                new SharedExecutors.PeriodicTask(parts.feed::notifyProgress, FIVE_SECONDS),
-                new SharedExecutors.PeriodicTask(parts.lostBranches::expire, FIVE_SECONDS),
-                new SharedExecutors.PeriodicTask(parts.duplicates::check, TWO_SECONDS),
-                new SharedExecutors.PeriodicTask(this::updateNodeServiceHealth, FIFTH_OF_A_SECOND),
-                new SharedExecutors.PeriodicTask(this::disconnectNodesIfOutdated, FIFTH_OF_A_SECOND),
-                new SharedExecutors.PeriodicTask(nodes.memory::check, FIVE_SECONDS),
-                new SharedExecutors.PeriodicTask(this::sample, LastHour.INTERVAL),
-                new SharedExecutors.PeriodicTask(core.openFiles::check, ONE_SECOND));
-    }
-
-    private void updateNodeServiceHealth() {
-        boolean canForward = peers.isPresent() && core.cluster.orElseThrow().hasOwningPeer();
-        core.serving.setNodeServiceStatus((parts.registry.ownsAnySlot() || canForward) && !core.isIsolated());
-    }
-
-    /**
-     * Disconnects all nodes if other gateways have started to write a storage format that this version cannot read.
-     * Nodes that stayed connected would never be notified of another registry change.
-     */
-    private void disconnectNodesIfOutdated() {
-        if (core.cluster.isPresent() && core.cluster.get().store.isOutdated()) {
-            disconnectNodes();
-        }
-    }
-
-    private void sample() {
-        parts.lastHour.sample(
-                nodes.heartbeats::acknowledgedCount,
-                parts.leases::heartbeatAgeP99Millis,
-                nodes.metrics.handlingTimes()::p99Micros);
-    }
-
-    /**
-     * Returns the heartbeats (progress trackers) of the threads that the watchdog must monitor for hangs. Event loops
-     * and thread pools are not included, because they register with the watchdog separately.
-     */
-    private Stream<ThreadHeartbeat> criticalThreads() {
-        return Stream.concat(
-                Stream.of(
-                        parts.registry.writerHeartbeat(),
-                        parts.sweeper.threadHeartbeat(),
-                        reloader.heartbeat(),
-                        console.threads.threadHeartbeat()),
-                core.audit.threadHeartbeats().stream());
+        Runnable applyToNodePort = nodePort.endpoint().prepareCertificate(certificate, key);
+        console.reloadCertificate(certificate, key);
+        httpSd.reloadCertificate(certificate, key);
+        applyToNodePort.run();
     }
 
     /**
@@ -276,21 +445,21 @@ public final class Gateway implements AutoCloseable {
 
     /** Checks for expired node leases immediately. Intended for tests that have advanced the clock. */
     CompletableFuture<Void> sweepLeases() {
-        return parts.sweeper.sweepNow();
+        return sweeper.sweepNow();
     }
 
     /** Returns the address of the node port as {@code host:port}. */
     public String address() {
-        return HostPort.text(host, nodes.endpoint.port());
+        return HostPort.text(config.get(Setting.HOST), nodePort.endpoint().port());
     }
 
     public String consoleUrl() {
-        return "https://" + HostPort.text(host, console.console.port());
+        return console.url();
     }
 
     /** Returns the URL for Prometheus HTTP service discovery, or empty if {@code sd-port} is not set. */
     public Optional<String> discoveryUrl() {
-        return discovery.url();
+        return httpSd.url();
     }
 
     /**
@@ -298,7 +467,7 @@ public final class Gateway implements AutoCloseable {
      * password has been changed.
      */
     public Optional<Path> consolePasswordFile() {
-        return console.console.passwordFile();
+        return console.passwordFile();
     }
 
     /**
@@ -309,6 +478,6 @@ public final class Gateway implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        closer.close();
+        lifecycle.close();
     }
 }

@@ -6,6 +6,7 @@ import io.rollcall.server.config.ConfigException;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.ops.health.StartupChecks;
 import io.rollcall.server.ops.logging.LogLayout;
 import io.rollcall.server.ops.logging.LogLevel;
 import io.rollcall.server.ops.reload.HangUpSignal;
@@ -91,17 +92,16 @@ public final class Main {
                         Runtime.getRuntime().maxMemory(),
                         PlatformDependent.maxDirectMemory())
                 .forEach(log::warn);
-        Closer closer = new Closer();
+        Lifecycle lifecycle = new Lifecycle();
         try {
-            Gateway gateway = closer.register(starter.start(config));
+            Gateway gateway = lifecycle.register(starter.start(config));
             gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(gateway), "shutdown"));
             password.ifPresent(file -> out.println("Console sign-in: user admin, password in " + file));
             out.println(readyLine(gateway));
         } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            closer.closeAfter(e);
+            lifecycle.closeAfter(e);
             throw e;
         }
     }

@@ -49,11 +49,11 @@ class ArchitectureTest {
             "store",
             "api.xds",
             "audit",
+            "cluster",
             "ops.health",
             "ops.metrics",
             "api",
             "console",
-            "cluster",
             "");
 
     @ArchTest

@@ -128,7 +128,7 @@ class GatewayStartTest {
      */
     private boolean startFails(FailingClock clock) throws IOException {
         try (Gateway gateway =
-                Gateway.start(config(), GatewayDependencies.defaults().withClocks(clock, clock::nanos))) {
+                Gateway.start(config(), Gateway.Dependencies.defaults().withClocks(clock, clock::nanos))) {
             clock.disarm();
             assertThat(gateway.consoleUrl()).startsWith("https://");
             return false;

@@ -57,7 +57,7 @@ public final class CrashingGateway {
                 arguments,
                 config -> Gateway.start(
                         config,
-                        GatewayDependencies.defaults()
+                        Gateway.Dependencies.defaults()
                                 .withStoreDecorator(store -> crash.new CrashingStore(store))
                                 .withExtraListener(
                                         (namespace, after, entries) -> crash.crashIfDue(Point.BEFORE_REPLY))));

@@ -45,7 +45,7 @@ public final class EmbeddedGateway {
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         gateway = Gateway.start(
                 config,
-                GatewayDependencies.defaults()
+                Gateway.Dependencies.defaults()
                         .withClocks(clock, ticker)
                         .withStoreDecorator(store)
                         .watchdogLimit(WATCHDOG_SECONDS));

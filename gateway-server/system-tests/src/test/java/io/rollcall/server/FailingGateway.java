@@ -83,7 +83,7 @@ public final class FailingGateway {
                 arguments,
                 config -> Gateway.start(
                         config,
-                        GatewayDependencies.defaults()
+                        Gateway.Dependencies.defaults()
                                 .withClocks(failing.new FailingClock(), failing::nanos)
                                 .withStoreDecorator(store -> failing.new SlowStore(store))
                                 .watchdogLimit(limit)));

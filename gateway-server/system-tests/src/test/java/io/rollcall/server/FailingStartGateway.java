@@ -48,7 +48,7 @@ public final class FailingStartGateway {
         Main.run(
                 arguments,
                 config ->
-                        Gateway.start(config, GatewayDependencies.defaults().withExtraListener(new RegistryListener() {
+                        Gateway.start(config, Gateway.Dependencies.defaults().withExtraListener(new RegistryListener() {
                             @Override
                             public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
                                 throw mode.error();

@@ -3,6 +3,7 @@ package io.rollcall.server.api;
 import static io.grpc.stub.ServerCalls.asyncBidiStreamingCall;
 import static io.grpc.stub.ServerCalls.asyncUnaryCall;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.api.heartbeat.HeartbeatService;
@@ -10,7 +11,24 @@ import io.rollcall.server.api.registry.EncodedReplies;
 import io.rollcall.server.api.registry.LeaderService;
 import io.rollcall.server.api.registry.RegistryService;
 import io.rollcall.server.api.watch.WatchService;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.admission.MethodTraffic;
+import io.rollcall.server.liveness.DuplicateNodeDetector;
+import io.rollcall.server.liveness.LeaseRenewer;
+import io.rollcall.server.liveness.LeaseSettings;
+import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.health.Readiness;
+import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.registry.LeaderClaims;
+import io.rollcall.server.registry.LostBranchDetector;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.watch.Feed;
 import io.rollcall.v1.GatewayServiceGrpc;
+import java.time.Clock;
+import java.time.Duration;
 
 /**
  * Binds each method of the gRPC service to the class that implements it. RegisterNode, GetNodes and WatchNodes reply
@@ -22,18 +40,69 @@ public final class GatewayService implements BindableService {
     private final HeartbeatService heartbeats;
     private final WatchService watch;
     private final HealthService health;
+    private final LeaseRenewer renewer;
 
-    public GatewayService(
+    private GatewayService(
             RegistryService registry,
             LeaderService leader,
             HeartbeatService heartbeats,
             WatchService watch,
-            HealthService health) {
+            HealthService health,
+            LeaseRenewer renewer) {
         this.registry = registry;
         this.leader = leader;
         this.heartbeats = heartbeats;
         this.watch = watch;
         this.health = health;
+        this.renewer = renewer;
+    }
+
+    /** Creates the implementations of the methods, and schedules the checks of their alarms. */
+    public static GatewayService create(
+            LeaseSettings settings,
+            Registry registry,
+            Leases leases,
+            LeaderClaims claims,
+            Feed feed,
+            DuplicateNodeDetector duplicates,
+            NamespaceQuotas quotas,
+            Forwarding forwarding,
+            Readiness readiness,
+            Alarms alarms,
+            SharedExecutors threads,
+            Clock clock,
+            Ticker ticker) {
+        LeaseRenewer renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
+        LostBranchDetector lostBranches = new LostBranchDetector(alarms, ticker);
+        threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
+        threads.repeat(duplicates::check, Duration.ofSeconds(2));
+        return new GatewayService(
+                new RegistryService(
+                        registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker),
+                new LeaderService(registry, leases, claims, clock),
+                new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), duplicates, threads.lists),
+                new WatchService(registry, feed, lostBranches, leases, clock, ticker),
+                new HealthService(registry, readiness, clock),
+                renewer);
+    }
+
+    public LeaseRenewer renewer() {
+        return renewer;
+    }
+
+    /** Returns the number of the namespace's heartbeats that this gateway has acknowledged since startup. */
+    public long acknowledgedHeartbeats(NamespaceName namespace) {
+        return heartbeats.acknowledgedCount(namespace);
+    }
+
+    /** Returns the methods that other gateways call on the peer port. Every gateway serves reads itself. */
+    public ServerServiceDefinition forwardedWrites(Interceptors interceptors) {
+        MethodTraffic traffic = new MethodTraffic();
+        ServerServiceDefinition.Builder writes = ServerServiceDefinition.builder(GatewayServiceGrpc.SERVICE_NAME);
+        bindService().getMethods().stream()
+                .filter(method -> traffic.isWrite(method.getMethodDescriptor()))
+                .forEach(writes::addMethod);
+        return interceptors.apply(Interceptors.Scope.FORWARDED_WRITES, writes.build());
     }
 
     @Override

@@ -1,6 +1,14 @@
 package io.rollcall.server.console;
 
 import io.rollcall.adminui.ConsoleReports;
+import io.rollcall.adminui.ConsoleReports.CertificateValidity;
+import io.rollcall.adminui.ConsoleReports.ConnectionView;
+import io.rollcall.adminui.ConsoleReports.EventPage;
+import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
+import io.rollcall.adminui.ConsoleReports.QuotaReport;
+import io.rollcall.adminui.ConsoleReports.RefusalCount;
+import io.rollcall.adminui.ConsoleReports.VerifiedLines;
+import io.rollcall.adminui.ConsoleReports.XdsReport;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.audit.Audit;
@@ -39,7 +47,7 @@ public final class GatewayReports implements ConsoleReports {
     private final Credentials credentials;
     private final XdsApi xds;
     private final Audit audit;
-    private final Supplier<GatewayClusterView> gatewayCluster;
+    private final Supplier<Optional<GatewayClusterView>> gatewayCluster;
 
     /**
      * The components that supply certificate and token information for the reports.
@@ -58,7 +66,7 @@ public final class GatewayReports implements ConsoleReports {
             Credentials credentials,
             XdsApi xds,
             Audit audit,
-            Supplier<GatewayClusterView> gatewayCluster) {
+            Supplier<Optional<GatewayClusterView>> gatewayCluster) {
         this.registry = registry;
         this.views = views;
         this.settings = settings;
@@ -157,7 +165,7 @@ public final class GatewayReports implements ConsoleReports {
 
     @Override
     public GatewayClusterView gatewayCluster() {
-        return gatewayCluster.get();
+        return gatewayCluster.get().orElse(GatewayClusterView.NONE);
     }
 
     @Override

@@ -1,16 +1,18 @@
 package io.rollcall.server.console;
 
 import io.rollcall.adminui.ConsoleActions;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
+import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.BootstrapReset;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.cluster.forward.ActionHandler;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
@@ -25,13 +27,13 @@ import java.util.concurrent.TimeoutException;
  * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
  * forwarded to that gateway instead. Thread-safe.
  */
-public final class RegistryActions implements ConsoleActions {
+public final class RegistryActions implements ConsoleActions, ActionHandler {
     private static final int DEADLINE_SECONDS = 10;
     private static final String TIMEOUT_MESSAGE =
             "The registry did not respond in time. The change may still be applied, so check again shortly.";
 
     private final Registry registry;
-    private final RemoteRegistry remote;
+    private final ActionHandler remote;
     private final NoOwnerRetry noOwnerRetry;
     private final Clock clock;
 
@@ -39,7 +41,7 @@ public final class RegistryActions implements ConsoleActions {
      * @param remote forwards actions for namespaces that another gateway owns
      * @param noOwnerRetry the retry policy for namespaces that currently have no owner
      */
-    public RegistryActions(Registry registry, RemoteRegistry remote, NoOwnerRetry noOwnerRetry, Clock clock) {
+    public RegistryActions(Registry registry, ActionHandler remote, NoOwnerRetry noOwnerRetry, Clock clock) {
         this.registry = registry;
         this.remote = remote;
         this.noOwnerRetry = noOwnerRetry;
@@ -101,7 +103,8 @@ public final class RegistryActions implements ConsoleActions {
     /**
      * Executes an action forwarded from another gateway's console. Fails if this gateway does not own the namespace.
      */
-    CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+    @Override
+    public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
         return act(registry.of(new NamespaceName(action.getNamespace())), action);
     }
 
@@ -110,13 +113,14 @@ public final class RegistryActions implements ConsoleActions {
         return switch (action.getActionCase()) {
             case REMOVE_NODE -> {
                 int node = action.getRemoveNode().getNodeId();
-                yield submit(namespace, identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
+                yield namespace
+                        .submit(identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
                         .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
             }
             case RESET_BOOTSTRAP -> {
                 BootstrapReset reset = action.getResetBootstrap();
-                yield submit(
-                                namespace,
+                yield namespace
+                        .submit(
                                 identity,
                                 new ResetBootstrap(
                                         reset.getForce(), reset.getEpoch(), reset.getReason(), clock.instant()))
@@ -126,11 +130,6 @@ public final class RegistryActions implements ConsoleActions {
                 CompletableFuture.completedFuture(outcome(
                         "Nothing was changed: the gateway that owns the namespace does not support this action."));
         };
-    }
-
-    private static <R> CompletableFuture<R> submit(
-            NamespaceRegistry namespace, CallIdentity identity, Command<R> command) {
-        return namespace.submit(identity, command);
     }
 
     private static ActionOutcome outcome(String refusal) {

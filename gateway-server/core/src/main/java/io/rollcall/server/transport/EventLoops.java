@@ -93,6 +93,12 @@ public final class EventLoops implements AutoCloseable {
                 loops.stream().map(worker -> whenCaughtUp(worker.loop())).toArray(CompletableFuture<?>[]::new));
     }
 
+    /** Like {@link #whenCaughtUp()}, for the loops of several ports. */
+    public static CompletableFuture<Void> whenAllCaughtUp(List<EventLoops> ports) {
+        return CompletableFuture.allOf(
+                ports.stream().map(port -> port.whenCaughtUp()).toArray(CompletableFuture<?>[]::new));
+    }
+
     private static CompletableFuture<?> whenCaughtUp(EventLoop loop) {
         CompletableFuture<Boolean> polled = new CompletableFuture<>();
         loop.execute(() -> afterNextPoll(loop).execute(() -> polled.complete(true)));

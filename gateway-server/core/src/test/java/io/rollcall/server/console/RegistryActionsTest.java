@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -59,7 +60,7 @@ class RegistryActionsTest {
                 System::nanoTime);
         Registrations.register(registry.of(ALPHA), 1, 11);
         Registrations.register(registry.of(ALPHA), 2, 22);
-        actions = new RegistryActions(registry, RemoteRegistry.NONE, NoOwnerRetry.NONE, Clock.systemUTC());
+        actions = new RegistryActions(registry, Forwarding.NONE, NoOwnerRetry.NONE, Clock.systemUTC());
     }
 
     @AfterEach

@@ -16,8 +16,8 @@ import java.util.Optional;
  *
  * @param namespace the namespace that the CAs and CRLs belong to, or empty for those of the peer gateways
  */
-record TrustAlarms(Alarms alarms, Optional<NamespaceName> namespace) {
-    void update(TrustMaterial active, Instant now) {
+public record TrustAlarms(Alarms alarms, Optional<NamespaceName> namespace) {
+    public void update(TrustMaterial active, Instant now) {
         checkAuthorities(active.bundle(), now);
         checkRevocationList(active.revocations(), now);
     }

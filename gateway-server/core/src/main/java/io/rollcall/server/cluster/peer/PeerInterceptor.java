@@ -9,7 +9,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
-import io.rollcall.server.auth.trust.PeerTrust;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusedException;

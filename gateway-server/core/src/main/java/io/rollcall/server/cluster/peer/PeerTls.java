@@ -7,7 +7,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
-import io.rollcall.server.auth.trust.PeerTrust;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusedException;

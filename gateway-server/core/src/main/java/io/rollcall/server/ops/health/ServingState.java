@@ -1,6 +1,7 @@
 package io.rollcall.server.ops.health;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
@@ -31,14 +32,13 @@ public final class ServingState implements Watchdog.Listener {
     private static final List<String> GATEWAY_SERVICE_NAMES =
             List.of(GatewayServiceGrpc.SERVICE_NAME, "GatewayService");
 
-    private final HealthStatusManager health;
+    private final HealthStatusManager health = new HealthStatusManager();
     private final Alarms alarms;
     private volatile boolean hasStarted;
     private volatile boolean isShuttingDown;
     private volatile boolean isStuck;
 
-    public ServingState(HealthStatusManager health, Alarms alarms) {
-        this.health = health;
+    public ServingState(Alarms alarms) {
         this.alarms = alarms;
     }
 
@@ -58,6 +58,11 @@ public final class ServingState implements Watchdog.Listener {
         }
     }
 
+    /** Returns the standard gRPC health service, {@code grpc.health.v1.Health}. */
+    public BindableService healthService() {
+        return health.getHealthService();
+    }
+
     /** Returns true from the end of startup until a shutdown begins. */
     public boolean isServing() {
         return hasStarted && !isShuttingDown;
@@ -72,13 +77,13 @@ public final class ServingState implements Watchdog.Listener {
      * Sets the gRPC health status of GatewayService, which shows whether nodes can register with this gateway. Must be
      * called periodically.
      */
-    public void setNodeServiceStatus(boolean isServed) {
+    void setNodeServiceStatus(boolean isServed) {
         ServingStatus status = isServed ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         GATEWAY_SERVICE_NAMES.forEach(service -> health.setStatus(service, status));
     }
 
     /** Returns false once the watchdog has detected a hung or dead thread. Remains true during a graceful shutdown. */
-    public boolean isLive() {
+    boolean isLive() {
         return !isStuck;
     }
 

@@ -20,7 +20,6 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.auth.trust.PeerTrust;
 import io.rollcall.server.cluster.forward.ForwardedCallerInterceptor;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;

@@ -1,10 +1,11 @@
-package io.rollcall.server.auth.trust;
+package io.rollcall.server.cluster.peer;
 
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.cert.ChainValidator;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.LeafValidator;
 import io.rollcall.server.auth.cert.TrustMaterial;
+import io.rollcall.server.auth.trust.TrustAlarms;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.Refusal;

@@ -1,4 +1,4 @@
-package io.rollcall.server.console;
+package io.rollcall.server.cluster.forward;
 
 import io.grpc.stub.StreamObserver;
 import io.rollcall.peer.ActionOutcome;
@@ -7,10 +7,10 @@ import io.rollcall.peer.PeerConsoleServiceGrpc.PeerConsoleServiceImplBase;
 import io.rollcall.server.error.Replies;
 
 /** Executes administrator actions that other gateways forward from their consoles. Thread-safe. */
-public final class ForwardedActionService extends PeerConsoleServiceImplBase {
-    private final RegistryActions actions;
+final class ForwardedActionService extends PeerConsoleServiceImplBase {
+    private final ActionHandler actions;
 
-    public ForwardedActionService(RegistryActions actions) {
+    ForwardedActionService(ActionHandler actions) {
         this.actions = actions;
     }
 

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CloserTest {
+class LifecycleTest {
     private final List<String> closed = new ArrayList<>();
-    private final Closer closer = new Closer();
+    private final Lifecycle lifecycle = new Lifecycle();
 
     private AutoCloseable resource(String name) {
         return () -> closed.add(name);
@@ -34,18 +34,18 @@ class CloserTest {
     @Test
     void resources_areClosedInReverseOrder() throws Exception {
         AutoCloseable store = resource("store");
-        closer.register(resource("directory"));
-        assertThat(closer.register(store)).isSameAs(store);
-        closer.register(resource("port"));
-        closer.close();
+        lifecycle.register(resource("directory"));
+        assertThat(lifecycle.register(store)).isSameAs(store);
+        lifecycle.register(resource("port"));
+        lifecycle.close();
         assertThat(closed).containsExactly("port", "store", "directory");
     }
 
     @Test
     void closingAgain_closesNothing() throws Exception {
-        closer.register(failing("port", new IOException("busy")));
-        assertThatThrownBy(closer::close).hasMessage("busy");
-        assertThatCode(closer::close).doesNotThrowAnyException();
+        lifecycle.register(failing("port", new IOException("busy")));
+        assertThatThrownBy(lifecycle::close).hasMessage("busy");
+        assertThatCode(lifecycle::close).doesNotThrowAnyException();
         assertThat(closed).containsExactly("port");
     }
 
@@ -53,11 +53,11 @@ class CloserTest {
     void failingResources_doNotPreventClosingOthers_andAllFailuresAreReported() {
         IOException second = new IOException("second");
         Error third = new NoClassDefFoundError("third");
-        closer.register(resource("directory"));
-        closer.register(failingWithError("audit", third));
-        closer.register(failing("store", second));
-        closer.register(failing("port", new IllegalStateException("first")));
-        assertThatThrownBy(closer::close)
+        lifecycle.register(resource("directory"));
+        lifecycle.register(failingWithError("audit", third));
+        lifecycle.register(failing("store", second));
+        lifecycle.register(failing("port", new IllegalStateException("first")));
+        assertThatThrownBy(lifecycle::close)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("first")
                 .satisfies(thrown -> assertThat(thrown.getSuppressed()).containsExactly(second, third));
@@ -67,25 +67,25 @@ class CloserTest {
     @Test
     void anError_isRethrownUnwrapped() {
         Error error = new NoClassDefFoundError("x");
-        closer.register(failingWithError("port", error));
-        assertThatThrownBy(closer::close).isSameAs(error);
+        lifecycle.register(failingWithError("port", error));
+        assertThatThrownBy(lifecycle::close).isSameAs(error);
     }
 
     @Test
     void otherExceptions_areThrownAsTheCauseOfAnIoException() {
         Exception unusual = new InterruptedException("x");
-        closer.register(failing("port", unusual));
-        assertThatThrownBy(closer::close).isInstanceOf(IOException.class).hasCause(unusual);
+        lifecycle.register(failing("port", unusual));
+        assertThatThrownBy(lifecycle::close).isInstanceOf(IOException.class).hasCause(unusual);
     }
 
     @Test
     void closeAfter_addsCloseFailuresAsSuppressed() {
         IOException failure = new IOException("the port is taken");
         IllegalStateException closeFailure = new IllegalStateException("x");
-        closer.register(resource("directory"));
-        closer.register(failing("audit", closeFailure));
-        closer.register(failing("port", failure));
-        closer.closeAfter(failure);
+        lifecycle.register(resource("directory"));
+        lifecycle.register(failing("audit", closeFailure));
+        lifecycle.register(failing("port", failure));
+        lifecycle.closeAfter(failure);
         assertThat(closed).containsExactly("port", "audit", "directory");
         assertThat(failure.getSuppressed()).containsExactly(closeFailure);
     }

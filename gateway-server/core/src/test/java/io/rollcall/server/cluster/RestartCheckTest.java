@@ -1,4 +1,4 @@
-package io.rollcall.server;
+package io.rollcall.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.ops.reload.RestartCheck;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;
@@ -45,7 +46,8 @@ class RestartCheckTest {
     }
 
     private static void reload(String setting, String value) {
-        new RestartCheck(config(Map.of()), Clock.systemUTC()).configure(config(Map.of(setting, value)));
+        new RestartCheck(config(Map.of()), changed -> Cluster.checkCredentials(changed, Clock.systemUTC()))
+                .configure(config(Map.of(setting, value)));
     }
 
     @ParameterizedTest

@@ -1,8 +1,5 @@
-package io.rollcall.server;
+package io.rollcall.server.ops.watchdog;
 
-import io.rollcall.server.ops.watchdog.SharedPool;
-import io.rollcall.server.ops.watchdog.SharedTimer;
-import io.rollcall.server.ops.watchdog.Watchdog;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -13,47 +10,44 @@ import java.util.concurrent.TimeUnit;
  * The threads that several features share. Other threads, such as event loops and the audit log's writer thread, are
  * managed by the one feature that uses them.
  */
-final class SharedExecutors implements AutoCloseable {
+public final class SharedExecutors implements AutoCloseable {
     private static final int WATCH_THREADS = 2;
     private static final int LIST_THREADS = 2;
     private static final Duration IDLE_HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
     /** Runs periodic and delayed tasks, which must not block. */
-    final SharedTimer timers = new SharedTimer("gateway-timers");
+    public final SharedTimer timers = new SharedTimer("gateway-timers");
 
     /** Runs the task that checks open connections for expired or revoked credentials. */
-    final SharedTimer sweeps = new SharedTimer("gateway-credentials");
+    public final SharedTimer sweeps = new SharedTimer("gateway-credentials");
 
     /** Fetches token signing keys from JWKS URLs. The pool is unbounded, so a slow URL does not delay other fetches. */
-    final ExecutorService fetchers = Executors.newCachedThreadPool(daemon("gateway-keys"));
+    public final ExecutorService fetchers = Executors.newCachedThreadPool(daemon("gateway-keys"));
 
     /** Sends registry changes to the clients that watch a namespace. */
-    final ExecutorService watchers;
+    public final ExecutorService watchers;
 
     /** Builds the replies that contain node lists. */
-    final ExecutorService lists;
-
-    /** A task that runs repeatedly, with the given delay between runs. */
-    record PeriodicTask(Runnable task, Duration interval) {}
+    public final ExecutorService lists;
 
     /**
      * @param watchdog monitors the shared threads for hangs, except for {@link #fetchers}, whose threads may wait a
      *     long time for remote hosts
      */
-    SharedExecutors(Watchdog watchdog) {
+    public SharedExecutors(Watchdog watchdog) {
         watchers = new SharedPool("gateway-watch", WATCH_THREADS, watchdog);
         lists = new SharedPool("gateway-lists", LIST_THREADS, watchdog);
         // A timer thread sends watchdog heartbeats only when it runs a task. Schedule an empty task so that the thread
         // is not considered hung when it has nothing else to do.
-        repeat(new PeriodicTask(() -> {}, IDLE_HEARTBEAT_INTERVAL));
+        repeat(() -> {}, IDLE_HEARTBEAT_INTERVAL);
         watchdog.watch(timers.heartbeat());
         watchdog.watch(sweeps.heartbeat());
     }
 
     /** Schedules a periodic task on the {@link #timers} thread. The first run is after one interval. */
-    void repeat(PeriodicTask periodic) {
-        long interval = periodic.interval().toMillis();
-        var unused = timers.scheduleWithFixedDelay(periodic.task(), interval, interval, TimeUnit.MILLISECONDS);
+    public void repeat(Runnable task, Duration interval) {
+        long millis = interval.toMillis();
+        var unused = timers.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private static ThreadFactory daemon(String name) {

@@ -7,7 +7,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stack of open resources that are closed in the reverse order of their registration.
+ * The open resources of a gateway, which are closed in the reverse order of their registration. {@link Gateway} defines
+ * that order.
  *
  * <pre>
  *   order of registration:   directory, audit log, store
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * Closes all resources even if some fail. Thread-safe.
  */
-final class Closer implements AutoCloseable {
+final class Lifecycle implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     /**
@@ -73,6 +74,7 @@ final class Closer implements AutoCloseable {
      * added to {@code failure} as a suppressed exception.
      */
     void closeAfter(Throwable failure) {
+        OutOfMemory.exitIfOutOfMemory(failure); // Closing needs memory, and might hang without it.
         try {
             close();
         } catch (IOException | RuntimeException | Error e) {

@@ -1,4 +1,4 @@
-package io.rollcall.server;
+package io.rollcall.server.ops.health;
 
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -12,7 +12,7 @@ import java.util.List;
  * Checks the process environment and resource limits for problems that do not prevent startup but may cause failures
  * later. Each result is a log message that includes a remedy.
  */
-final class StartupChecks {
+public final class StartupChecks {
     private StartupChecks() {}
 
     /**
@@ -21,7 +21,7 @@ final class StartupChecks {
      * @param heap the maximum heap size in bytes
      * @param direct the maximum direct (off-heap) memory in bytes
      */
-    static List<String> warnings(
+    public static List<String> warnings(
             GatewayConfig config, boolean isHangUpIgnored, long maxOpenFiles, long heap, long direct) {
         List<String> warnings = new ArrayList<>();
         if (isHangUpIgnored) {

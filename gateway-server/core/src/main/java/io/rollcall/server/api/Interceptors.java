@@ -1,0 +1,103 @@
+package io.rollcall.server.api;
+
+import static io.rollcall.server.api.Interceptors.Scope.FORWARDED_WRITES;
+import static io.rollcall.server.api.Interceptors.Scope.GATEWAY_SERVICE;
+import static io.rollcall.server.api.Interceptors.Scope.NODE_PORT;
+import static io.rollcall.server.api.Interceptors.Scope.PEER_PORT;
+import static io.rollcall.server.api.Interceptors.Scope.STANDARD_SERVICES;
+
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.rollcall.server.auth.Authenticator;
+import io.rollcall.server.auth.access.AccessInterceptor;
+import io.rollcall.server.auth.access.MethodPermissions;
+import io.rollcall.server.auth.access.SubjectInterceptor;
+import io.rollcall.server.auth.grpc.ConnectionIdentifier;
+import io.rollcall.server.auth.grpc.IdentityInterceptor;
+import io.rollcall.server.cluster.forward.ForwardedCallerInterceptor;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.cluster.forward.OwnerRevisionInterceptor;
+import io.rollcall.server.error.RefusalInterceptor;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.error.RefusalThrottle;
+import io.rollcall.server.error.ReplyBudget;
+import io.rollcall.server.limits.admission.AdmissionInterceptor;
+import io.rollcall.server.limits.admission.MethodTraffic;
+import io.rollcall.server.limits.admission.StandardServicesInterceptor;
+import io.rollcall.server.registry.Registry;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The order in which calls pass through the gRPC interceptors, on the node port and on the peer port. */
+public final class Interceptors {
+    /**
+     * The calls that an interceptor applies to. The interceptors of a port run first, before the request is parsed.
+     * Those of a service run afterwards.
+     */
+    enum Scope {
+        /** Every call on the node port. */
+        NODE_PORT,
+        /** Calls to {@code GatewayService} on the node port. */
+        GATEWAY_SERVICE,
+        /** Calls to gRPC's health and reflection services on the node port. */
+        STANDARD_SERVICES,
+        /** Every call on the peer port. */
+        PEER_PORT,
+        /** Writes that another gateway forwards to the peer port. */
+        FORWARDED_WRITES
+    }
+
+    private record Step(ServerInterceptor interceptor, List<Scope> scopes) {}
+
+    private final List<Step> outermostFirst = new ArrayList<>();
+
+    /** @param refusals converts, throttles and audits the refusals on the node port */
+    Interceptors(
+            RefusalInterceptor refusals,
+            Authenticator authenticator,
+            ConnectionIdentifier connections,
+            MethodPermissions permissions,
+            AdmissionInterceptor admission,
+            Forwarding forwarding,
+            Registry registry) {
+        add(refusals, NODE_PORT);
+        // The forwarding gateway throttles and audits a refusal when it returns the error to the original caller.
+        add(
+                new RefusalInterceptor(
+                        new SecureRandom(), RefusalThrottle.none(), RefusalListener.NOOP, ReplyBudget.UNLIMITED),
+                PEER_PORT);
+        add(new IdentityInterceptor(authenticator, permissions::credentials), NODE_PORT);
+        forwarding.authenticatePeers().ifPresent(step -> add(step, PEER_PORT));
+        add(new ForwardedCallerInterceptor(), FORWARDED_WRITES);
+        add(new AccessInterceptor(permissions), NODE_PORT, FORWARDED_WRITES);
+        add(admission, NODE_PORT, FORWARDED_WRITES);
+        add(new StandardServicesInterceptor(), STANDARD_SERVICES);
+        add(new SubjectInterceptor(permissions), GATEWAY_SERVICE, FORWARDED_WRITES);
+        forwarding.awaitOwner(connections::requireStillValid).ifPresent(step -> add(step, GATEWAY_SERVICE));
+        forwarding.forwardWrites(new MethodTraffic()::isWrite).ifPresent(step -> add(step, GATEWAY_SERVICE));
+        add(new OwnerRevisionInterceptor(registry), FORWARDED_WRITES);
+    }
+
+    private void add(ServerInterceptor interceptor, Scope... scopes) {
+        outermostFirst.add(new Step(interceptor, List.of(scopes)));
+    }
+
+    /** Returns the interceptors for every call on the peer port, outermost first. */
+    public List<ServerInterceptor> ofPeerPort() {
+        return of(PEER_PORT);
+    }
+
+    /** Returns the service with the interceptors of the given scope in front of it. */
+    ServerServiceDefinition apply(Scope scope, ServerServiceDefinition service) {
+        return ServerInterceptors.interceptForward(service, of(scope));
+    }
+
+    List<ServerInterceptor> of(Scope scope) {
+        return outermostFirst.stream()
+                .filter(step -> step.scopes.contains(scope))
+                .map(Step::interceptor)
+                .toList();
+    }
+}

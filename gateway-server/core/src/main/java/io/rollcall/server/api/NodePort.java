@@ -1,0 +1,167 @@
+package io.rollcall.server.api;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.Attributes;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.rollcall.server.api.Interceptors.Scope;
+import io.rollcall.server.api.xds.XdsApi;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.auth.Auth;
+import io.rollcall.server.auth.Connections;
+import io.rollcall.server.auth.access.MethodPermissions;
+import io.rollcall.server.auth.grpc.ConnectionIdentifier;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalInterceptor;
+import io.rollcall.server.error.RefusalThrottle;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.limits.admission.AdmissionInterceptor;
+import io.rollcall.server.limits.admission.InboundBuffering;
+import io.rollcall.server.limits.admission.MethodTraffic;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.health.DirectMemoryAlarm;
+import io.rollcall.server.ops.health.ServingState;
+import io.rollcall.server.ops.metrics.GatewayMetrics;
+import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.transport.EventLoops;
+import io.rollcall.server.transport.GrpcEndpoint;
+import io.rollcall.server.transport.SocketTracker;
+import io.rollcall.server.transport.TransportSettings;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The gRPC endpoint for nodes, assembled from its services, {@link Interceptors} and tracers. */
+public final class NodePort implements AutoCloseable {
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Connections connections;
+    private final AdmissionInterceptor admission;
+    private final RefusalThrottle refusals;
+    private final SocketTracker sockets;
+    private final Interceptors interceptors;
+    private final GrpcEndpoint endpoint;
+
+    /**
+     * Creates the endpoint, which does not listen yet.
+     *
+     * @throws IllegalArgumentException if the server certificate or key cannot be used; the message names the file
+     */
+    public NodePort(
+            GatewayConfig config,
+            GatewayService gateway,
+            XdsApi xds,
+            Auth auth,
+            NamespaceQuotas quotas,
+            Registry registry,
+            Forwarding forwarding,
+            ServingState serving,
+            GatewayMetrics metrics,
+            Audit audit,
+            Alarms alarms,
+            SharedExecutors threads,
+            Clock clock,
+            Ticker ticker) {
+        SecureRandom random = new SecureRandom();
+        MethodPermissions permissions = new MethodPermissions();
+        DirectMemoryAlarm memory = new DirectMemoryAlarm(alarms, ticker);
+        threads.repeat(memory::check, Duration.ofSeconds(5));
+        connections = auth.connections();
+        admission = new AdmissionInterceptor(
+                new MethodTraffic(), quotas, ticker, random, config.get(Setting.MAX_HEADER_SIZE));
+        refusals = new RefusalThrottle(NodePort::tenant, ticker, threads.timers);
+        sockets = SocketTracker.forNodes(
+                config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);
+        try {
+            ConnectionIdentifier identifier = new ConnectionIdentifier(auth.authenticator(), sockets::gracefulClose);
+            interceptors = new Interceptors(
+                    new RefusalInterceptor(random, refusals, audit.refusals().and(memory), sockets.replyBudget()),
+                    auth.authenticator(),
+                    identifier,
+                    permissions,
+                    admission,
+                    forwarding,
+                    registry);
+            List<ServerServiceDefinition> services = services(gateway, xds, serving.healthService());
+            permissions.requireAll(services);
+            endpoint = new GrpcEndpoint(
+                    TransportSettings.from(config.settings()),
+                    DRAIN_TIMEOUT,
+                    auth.trustManager(),
+                    sockets,
+                    identifier,
+                    interceptors.of(Scope.NODE_PORT),
+                    services,
+                    List.of(metrics.newCallMetrics(services, ticker), new InboundBuffering(), memory),
+                    clock);
+        } catch (RuntimeException e) {
+            sockets.close();
+            throw e;
+        }
+    }
+
+    private List<ServerServiceDefinition> services(GatewayService gateway, XdsApi xds, BindableService health) {
+        ServerServiceDefinition current = interceptors.apply(Scope.GATEWAY_SERVICE, gateway.bindService());
+        List<ServerServiceDefinition> services = new ArrayList<>(xds.services());
+        services.add(current);
+        services.add(LegacyServiceName.of(current));
+        for (BindableService standard : List.of(health, ProtoReflectionServiceV1.newInstance())) {
+            services.add(interceptors.apply(Scope.STANDARD_SERVICES, standard.bindService()));
+        }
+        return services;
+    }
+
+    /**
+     * Returns the key by which a connection's refused calls are throttled. Unauthenticated connections share one key.
+     */
+    private static Object tenant(Attributes connection) {
+        NamespaceName namespace = ConnectionIdentifier.identityOf(connection).namespace();
+        return namespace == null ? "" : namespace;
+    }
+
+    public GrpcEndpoint endpoint() {
+        return endpoint;
+    }
+
+    public Interceptors interceptors() {
+        return interceptors;
+    }
+
+    /** Returns the rate and memory limits, which the other APIs share. */
+    public AdmissionInterceptor admission() {
+        return admission;
+    }
+
+    /** Returns the throttle for refusals, which the other APIs share. */
+    public RefusalThrottle refusals() {
+        return refusals;
+    }
+
+    public EventLoops eventLoops() {
+        return sockets.eventLoops();
+    }
+
+    /**
+     * Closes the nodes' heartbeat streams, which never complete on their own. Sends an HTTP/2 GOAWAY first, so that
+     * clients do not reopen the streams on this gateway.
+     */
+    public void disconnectNodes() {
+        endpoint.stopAccepting();
+        connections.closeStreams(
+                Refusal.SHUTTING_DOWN.because("the gateway is shutting down; connect to another gateway"));
+    }
+
+    /** Stops the event loops, in case the endpoint was never started. */
+    @Override
+    public void close() {
+        sockets.close();
+    }
+}

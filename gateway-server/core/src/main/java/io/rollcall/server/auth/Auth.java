@@ -1,0 +1,67 @@
+package io.rollcall.server.auth;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.auth.trust.ClientTrustManager;
+import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.auth.trust.TrustPolicyLoader;
+import io.rollcall.server.auth.trust.TrustPolicyReload;
+import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.watchdog.SharedExecutors;
+import java.time.Clock;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+
+/**
+ * The components that authenticate callers.
+ *
+ * @param policies the rules by which each namespace accepts certificates and tokens
+ * @param reloader replaces the policies when the configuration or a trust file changes
+ * @param trustManager validates client certificates during TLS handshakes
+ * @param authenticator verifies the credentials of connections and calls
+ */
+public record Auth(
+        TrustPolicies policies,
+        Reloadable reloader,
+        ClientTrustManager trustManager,
+        TokenCache tokens,
+        Connections connections,
+        Authenticator authenticator) {
+
+    /**
+     * Loads the trust policies, and starts to close the connections whose credentials expire or are revoked.
+     *
+     * @param maxConnections returns the number of connections that a namespace may have open
+     * @param listener receives new connections, accepted tokens and changed keys
+     * @throws IllegalArgumentException if the trust files cannot be used; the message names the file
+     */
+    public static Auth start(
+            IdentityConfig config,
+            TrustPolicies policies,
+            ToIntFunction<NamespaceName> maxConnections,
+            IdentityListener listener,
+            ReloadReports reports,
+            SharedExecutors threads,
+            Clock clock,
+            Ticker ticker) {
+        TrustPolicyLoader loader =
+                new TrustPolicyLoader(policies, clock, reports.alarms(), listener, threads.timers, threads.fetchers);
+        Reloadable reloader = TrustPolicyReload.begin(config, loader, policies, reports, clock);
+        ClientTrustManager trust = new ClientTrustManager(policies, clock);
+        TokenCache tokens = new TokenCache();
+        Connections connections = new Connections(policies, maxConnections, trust, tokens, listener, clock);
+
+        ConnectionSweeper sweeper = new ConnectionSweeper(connections, threads.sweeps, ticker);
+        policies.onChange(sweeper::sweepSoon);
+        var unused = threads.sweeps.scheduleWithFixedDelay(sweeper::sweep, 1, 1, TimeUnit.SECONDS);
+        return new Auth(
+                policies,
+                reloader,
+                trust,
+                tokens,
+                connections,
+                new Authenticator(trust, connections, tokens, listener));
+    }
+}

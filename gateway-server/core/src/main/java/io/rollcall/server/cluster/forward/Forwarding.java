@@ -1,0 +1,107 @@
+package io.rollcall.server.cluster.forward;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.rollcall.peer.ActionOutcome;
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.liveness.LeaseRenewer;
+import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.transport.EventLoops;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Sends writes, heartbeats and administrators' actions to the gateway that owns their namespace, and receives those
+ * that other gateways send here. Thread-safe.
+ *
+ * <p>The default methods describe {@link #NONE}.
+ */
+public interface Forwarding extends ActionHandler, AutoCloseable {
+    /** The forwarding of a gateway without a peer port, which refuses calls for the namespaces that it does not own. */
+    Forwarding NONE = new Forwarding() {};
+
+    /** Returns whether another gateway owns the namespace and accepts forwarded calls. */
+    default boolean canForward(NamespaceName namespace) {
+        return false;
+    }
+
+    /** Returns whether another gateway owns any namespace and accepts forwarded calls. */
+    default boolean canForwardAny() {
+        return false;
+    }
+
+    /** Returns the policy for calls that arrive while their namespace has no owner. */
+    default NoOwnerRetry noOwnerRetry() {
+        return NoOwnerRetry.NONE;
+    }
+
+    @Override
+    default CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+        return CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
+    }
+
+    /**
+     * Returns the leases that other gateways keep.
+     *
+     * @param isServing returns false once this gateway is shutting down
+     */
+    default RemoteLeases leases(BooleanSupplier isServing) {
+        return RemoteLeases.NONE;
+    }
+
+    /** Returns the interceptor that holds a unary call while its namespace has no owner. */
+    default Optional<ServerInterceptor> awaitOwner(AwaitOwnerInterceptor.Credentials credentials) {
+        return Optional.empty();
+    }
+
+    /** Returns the interceptor that forwards a write to the owner of its namespace. */
+    default Optional<ServerInterceptor> forwardWrites(Predicate<MethodDescriptor<?, ?>> isWrite) {
+        return Optional.empty();
+    }
+
+    /** Returns the interceptor that admits only the running gateways of this gateway cluster. */
+    default Optional<ServerInterceptor> authenticatePeers() {
+        return Optional.empty();
+    }
+
+    /**
+     * Opens the peer port, and starts to monitor the other gateways.
+     *
+     * @param interceptors the interceptors for every call on the port, outermost first
+     * @param writes serves the writes that other gateways forward
+     * @param renewer renews the leases for the heartbeats that other gateways forward
+     * @param actions carries out the actions that other gateways forward from their consoles
+     * @throws IllegalArgumentException if the address cannot be bound or advertised
+     */
+    default void start(
+            List<ServerInterceptor> interceptors,
+            ServerServiceDefinition writes,
+            LeaseRenewer renewer,
+            ActionHandler actions) {}
+
+    /**
+     * Runs the action that sends the nodes to another gateway at shutdown, if they can continue their sessions there.
+     */
+    default void drain(Runnable disconnectNodes) {}
+
+    /** Returns the event loops on which forwarded heartbeats arrive. */
+    default List<EventLoops> eventLoops() {
+        return List.of();
+    }
+
+    /** Returns the components that reload the peer credentials. */
+    default List<Reloadable> reloadables() {
+        return List.of();
+    }
+
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,148 @@
+package io.rollcall.server.cluster.forward;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.rollcall.peer.ActionOutcome;
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.server.cluster.peer.PeerDirectory;
+import io.rollcall.server.cluster.peer.PeerNetwork;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.error.NoOwnerRetry;
+import io.rollcall.server.liveness.LeaseRenewer;
+import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.liveness.RemoteLeases;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.transport.EventLoops;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Forwards calls over the peer port. The forwarding gateway authenticates the original caller, and sends the caller's
+ * identity with each write. The owner then checks the caller's permissions and rate limits again.
+ */
+public final class PeerForwarding implements Forwarding {
+    private static final Duration PEER_CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration HEARTBEAT_AGE_POLL_INTERVAL = Duration.ofSeconds(5);
+
+    /**
+     * Extra time for a failover to complete after the previous owner's etcd lease has expired. If a namespace has no
+     * owner, requests for that namespace are retried for one lease TTL plus this margin.
+     */
+    private static final Duration FAILOVER_MARGIN = Duration.ofSeconds(2);
+
+    private final PeerNetwork network;
+    private final PeerDirectory directory;
+    private final Registry registry;
+    private final Leases leases;
+    private final SharedExecutors threads;
+    private final Duration healthyHeartbeatAge;
+    private final NoOwnerRetry noOwnerRetry;
+
+    public PeerForwarding(
+            GatewayConfig config,
+            PeerNetwork network,
+            PeerDirectory directory,
+            Registry registry,
+            Leases leases,
+            SharedExecutors threads,
+            Ticker ticker) {
+        this.network = network;
+        this.directory = directory;
+        this.registry = registry;
+        this.leases = leases;
+        this.threads = threads;
+        this.healthyHeartbeatAge = config.get(Setting.HEARTBEAT_INTERVAL).multipliedBy(2);
+        this.noOwnerRetry = NoOwnerRetry.of(
+                config.get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN), ticker, threads.timers, threads.lists);
+    }
+
+    @Override
+    public boolean canForward(NamespaceName namespace) {
+        return directory.ownerOf(namespace).isPresent();
+    }
+
+    @Override
+    public boolean canForwardAny() {
+        return directory.hasOwningPeer();
+    }
+
+    @Override
+    public NoOwnerRetry noOwnerRetry() {
+        return noOwnerRetry;
+    }
+
+    @Override
+    public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+        return network.links().act(action);
+    }
+
+    @Override
+    public RemoteLeases leases(BooleanSupplier isServing) {
+        return new PeerLeases(network.links(), registry, isServing, threads.lists);
+    }
+
+    @Override
+    public Optional<ServerInterceptor> awaitOwner(AwaitOwnerInterceptor.Credentials credentials) {
+        return Optional.of(new AwaitOwnerInterceptor(noOwnerRetry, credentials));
+    }
+
+    @Override
+    public Optional<ServerInterceptor> forwardWrites(Predicate<MethodDescriptor<?, ?>> isWrite) {
+        return Optional.of(new ForwardingInterceptor(registry, isWrite, network.links(), threads.lists));
+    }
+
+    @Override
+    public Optional<ServerInterceptor> authenticatePeers() {
+        return Optional.of(network.authentication());
+    }
+
+    @Override
+    public void start(
+            List<ServerInterceptor> interceptors,
+            ServerServiceDefinition writes,
+            LeaseRenewer renewer,
+            ActionHandler actions) {
+        network.listen(
+                interceptors,
+                List.of(
+                        writes,
+                        new ForwardedHeartbeatService(registry, leases, renewer, healthyHeartbeatAge, threads.lists)
+                                .bindService(),
+                        new ForwardedActionService(actions).bindService()));
+        threads.repeat(network::checkPeers, PEER_CHECK_INTERVAL);
+        threads.repeat(
+                () -> network.links()
+                        .requestHeartbeatAges(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases)),
+                HEARTBEAT_AGE_POLL_INTERVAL);
+    }
+
+    @Override
+    public void drain(Runnable disconnectNodes) {
+        disconnectNodes.run();
+    }
+
+    @Override
+    public List<EventLoops> eventLoops() {
+        return List.of(network.eventLoops());
+    }
+
+    @Override
+    public List<Reloadable> reloadables() {
+        return List.of(network);
+    }
+
+    @Override
+    public void close() {
+        network.close();
+    }
+}

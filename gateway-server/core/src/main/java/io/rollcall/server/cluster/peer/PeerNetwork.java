@@ -1,0 +1,161 @@
+package io.rollcall.server.cluster.peer;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.error.RefusalListener;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.reload.FileWatch;
+import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.reload.WatchedFiles;
+import io.rollcall.server.ops.reload.WatchedFiles.Outcome;
+import io.rollcall.server.transport.EventLoops;
+import io.rollcall.server.transport.SocketTracker;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This gateway's peer port and its links to the other gateways, both with mutual TLS. Reloads the TLS files when they
+ * change, and reports the peers that cannot be reached.
+ */
+public final class PeerNetwork implements Reloadable, AutoCloseable {
+    /** What an operator should check if gateways cannot reach each other. */
+    public static final String REMEDY =
+            "make sure that every gateway can reach etcd and the other gateways' peer ports, and check the settings"
+                    + " peer-certificate, peer-ca and peer-crl";
+
+    private static final WatchedFiles.AlarmText INVALID_FILES_ALARM = new WatchedFiles.AlarmText(
+            "the new peer certificate, key, CA bundle or revocation list cannot be used",
+            "the previous peer TLS files remain active");
+
+    private final String host;
+    private final int port;
+    private final Duration unreachableTimeout;
+    private final PeerDirectory directory;
+    private final Alarms alarms;
+    private final PeerTrust trust;
+    private final PeerTls tls;
+    private final WatchedFiles files;
+    private final PeerLinks links;
+    private final PeerInterceptor authentication;
+    private final SocketTracker sockets;
+    private @Nullable PeerEndpoint endpoint;
+
+    /**
+     * Loads the TLS files, but does not listen yet.
+     *
+     * @param handshakes receives the failed handshakes on the peer port
+     * @param refusals receives the calls that are refused because they do not come from a running gateway
+     * @throws IllegalArgumentException if a TLS file cannot be used; the message names the file
+     */
+    public PeerNetwork(
+            GatewayConfig config,
+            PeerDirectory directory,
+            IdentityListener handshakes,
+            RefusalListener refusals,
+            ReloadReports reports,
+            Clock clock,
+            Ticker ticker) {
+        this.host = config.get(Setting.HOST);
+        this.port = config.get(Setting.PEER_PORT).orElseThrow();
+        // A peer that has exited leaves the gateway cluster after one TTL of its etcd lease, so it is never reported.
+        this.unreachableTimeout = config.get(Setting.CLUSTER_LEASE_TTL).multipliedBy(2);
+        this.directory = directory;
+        this.alarms = reports.alarms();
+        // Start watching the TLS files before they are read, so that a change in between is not missed.
+        FileWatch watch = FileWatch.loaded(
+                Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA, Setting.PEER_CRL)
+                        .flatMap(setting -> config.get(setting).stream())
+                        .toList());
+        this.trust = new PeerTrust(config, clock);
+        this.tls = new PeerTls(config, trust, clock);
+        this.files = new WatchedFiles(watch, reports, Subject.of(AlarmType.PEERS), () -> INVALID_FILES_ALARM, () -> {
+            tls.reload();
+            return Outcome.APPLIED;
+        });
+        this.links = new PeerLinks(directory, to -> tls.connect(to.address(), to.id()), ticker);
+        this.authentication = new PeerInterceptor(trust, directory::isRunning, refusals);
+        this.sockets = SocketTracker.forPeers(handshakes, ticker);
+    }
+
+    public PeerLinks links() {
+        return links;
+    }
+
+    /** Returns the interceptor that admits only the running gateways of this gateway cluster. */
+    public ServerInterceptor authentication() {
+        return authentication;
+    }
+
+    public EventLoops eventLoops() {
+        return sockets.eventLoops();
+    }
+
+    /**
+     * Opens the peer port and advertises it to the other gateways.
+     *
+     * @param interceptors the interceptors for all services, outermost first
+     * @throws IllegalArgumentException if the address cannot be bound or advertised
+     */
+    public void listen(List<ServerInterceptor> interceptors, List<ServerServiceDefinition> services) {
+        endpoint = new PeerEndpoint(host, port, tls, sockets, authentication, interceptors, services);
+        directory.advertisePeerPort(endpoint.start().port(), tls.id());
+    }
+
+    /** Closes the links to revoked or hung peers, and reports them. Call this method several times per second. */
+    public void checkPeers() {
+        tls.sweep();
+        links.checkPeers();
+        List<String> unreachable = links.unresponsiveFor(unreachableTimeout);
+        // If a peer's certificate is revoked, report that peer immediately, without waiting for unreachableTimeout. The
+        // peer will in turn report this gateway as unreachable. If the peer's report came first, this gateway, rather
+        // than the revoked peer, might have to step down (give up its namespaces).
+        Set<String> revoked = directory.others().stream()
+                .map(peer -> peer.address().toString())
+                .filter(tls::isRevoked)
+                .collect(Collectors.toSet());
+        directory.reportUnreachable(Set.copyOf(unreachable), revoked);
+        alarms.raiseIf(
+                !unreachable.isEmpty(),
+                AlarmType.PEER_UNREACHABLE,
+                "these gateways are unreachable or refuse this gateway's connections: "
+                        + String.join(", ", unreachable),
+                "this gateway refuses heartbeats and writes for the namespaces that those gateways own,"
+                        + " until the connection recovers or the namespaces get a new owner",
+                REMEDY);
+    }
+
+    /** Does nothing, because changes to the paths of the peer TLS files require a restart. */
+    @Override
+    public void configure(GatewayConfig changed) {}
+
+    @Override
+    public List<WatchedFiles> files() {
+        return List.of(files);
+    }
+
+    @Override
+    public void checkExpiry() {
+        trust.updateAlarms(alarms);
+    }
+
+    @Override
+    public void close() {
+        if (endpoint != null) {
+            endpoint.close();
+        }
+        links.close();
+        sockets.close();
+    }
+}

@@ -1,0 +1,112 @@
+package io.rollcall.server.console;
+
+import static java.util.Objects.requireNonNull;
+
+import io.rollcall.adminui.AdminConsole;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.ops.health.HealthProbes;
+import io.rollcall.server.ops.health.Readiness;
+import io.rollcall.server.ops.metrics.GatewayMetrics;
+import io.rollcall.server.ops.metrics.MetricsEndpoint;
+import io.rollcall.server.ops.metrics.ScrapeToken;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the web console, the health probes and the metrics on the console port. */
+public final class ConsoleServer implements AutoCloseable {
+    private final GatewayConfig config;
+    private final ConsoleThreads threads = new ConsoleThreads();
+    private volatile @Nullable AdminConsole console;
+
+    public ConsoleServer(GatewayConfig config) {
+        this.config = config;
+    }
+
+    /** Loads the OIDC credentials that a start with this configuration would use. Opens no connection. */
+    public static void checkCredentials(GatewayConfig config) throws IOException {
+        var unused = OidcConfigReader.of(config);
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @throws IOException if the address cannot be bound, or a file or the store cannot be used
+     */
+    public void start(
+            Cluster cluster, RegistryConsole backend, Audit audit, Readiness readiness, GatewayMetrics metrics)
+            throws IOException {
+        console = AdminConsole.start(
+                new AdminConsole.Settings(
+                        config.get(Setting.HOST),
+                        port(),
+                        config.balancersOf("console"),
+                        config.get(Setting.TLS_CERTIFICATE),
+                        config.get(Setting.TLS_KEY),
+                        config.get(Setting.DATA_DIR),
+                        config.get(Setting.CONSOLE_URL),
+                        OidcConfigReader.of(config),
+                        cluster.status().isPresent()),
+                cluster.consoleStore(),
+                backend,
+                audit.console(),
+                threads,
+                apiTokens -> List.of(
+                        new HealthProbes(readiness::isLive, readiness::isReady),
+                        new MetricsEndpoint(
+                                metrics::scrape,
+                                ScrapeToken.open(
+                                        config.get(Setting.DATA_DIR),
+                                        apiTokens::isValidForAllNamespaces,
+                                        new SecureRandom()),
+                                apiTokens::recordFailure)));
+    }
+
+    public ConsoleThreads threads() {
+        return threads;
+    }
+
+    /** Returns the bound port. Before {@link #start}, returns the configured port, where 0 means any free port. */
+    public int port() {
+        AdminConsole started = console;
+        return started == null ? config.get(Setting.CONSOLE_PORT) : started.port();
+    }
+
+    /** Returns the URL on which the console listens. */
+    public String url() {
+        return "https://" + HostPort.text(config.get(Setting.HOST), port());
+    }
+
+    /** Returns the {@code host:port} at which browsers reach the console, which may be that of a proxy. */
+    public String externalAddress() {
+        return config.get(Setting.CONSOLE_URL)
+                .map(URI::getAuthority)
+                .orElse(HostPort.text(config.get(Setting.HOST), port()));
+    }
+
+    /** Returns the file with the first administrator's one-time password, or empty once that has been changed. */
+    public Optional<Path> passwordFile() {
+        return requireNonNull(console).passwordFile();
+    }
+
+    /** Replaces the server certificate for new connections. */
+    public void reloadCertificate(Path certificate, Path key) throws IOException {
+        requireNonNull(console).reloadCertificate(certificate, key);
+    }
+
+    @Override
+    public void close() {
+        AdminConsole started = console;
+        if (started != null) {
+            started.close();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.rollcall.server.ops.health;
+
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether clients should use this gateway. The readiness probe, the standard gRPC health service, the
+ * {@code HealthCheck} method and Prometheus service discovery all get their result here. Thread-safe; never blocks.
+ */
+public final class Readiness {
+    private final ServingState serving;
+    private final Cluster cluster;
+    private final Forwarding forwarding;
+    private final Registry registry;
+    private final Predicate<NamespaceName> knowsAllNodes;
+
+    /**
+     * @param knowsAllNodes tests whether a namespace's running nodes are all in the registry. An in-memory registry is
+     *     empty after a restart, until the nodes have had time to register again.
+     */
+    public Readiness(
+            ServingState serving,
+            Cluster cluster,
+            Forwarding forwarding,
+            Registry registry,
+            Predicate<NamespaceName> knowsAllNodes) {
+        this.serving = serving;
+        this.cluster = cluster;
+        this.forwarding = forwarding;
+        this.registry = registry;
+        this.knowsAllNodes = knowsAllNodes;
+    }
+
+    /** Returns false once the watchdog has detected a hung or dead thread. This is the result of {@code /livez}. */
+    public boolean isLive() {
+        return serving.isLive();
+    }
+
+    /** Returns true from the end of startup until a shutdown begins. */
+    public boolean isServing() {
+        return serving.isServing();
+    }
+
+    /**
+     * Returns whether the gateway is serving, is in contact with its cluster, and can write to its store. This is the
+     * result of {@code /readyz}.
+     */
+    public boolean isReady() {
+        return isServing() && !cluster.isIsolated() && registry.storeHealth().isWritable();
+    }
+
+    /** Returns whether this gateway can apply the namespace's writes, or can forward them to the owner. */
+    public boolean acceptsWrites(NamespaceRegistry namespace) {
+        return !cluster.isIsolated() && (namespace.isOwner() || forwarding.canForward(namespace.name()));
+    }
+
+    /**
+     * Returns whether the namespace's node list is complete enough for Prometheus to drop the targets that it lacks.
+     */
+    public boolean hasCompleteNodeList(NamespaceName namespace) {
+        return isServing() && registry.storeHealth().isWritable() && knowsAllNodes.test(namespace);
+    }
+
+    /** Updates the gRPC health status of {@code GatewayService}. Call this method several times per second. */
+    public void updateGrpcHealth() {
+        serving.setNodeServiceStatus(!cluster.isIsolated() && (registry.ownsAnySlot() || forwarding.canForwardAny()));
+    }
+}
