@@ -1,6 +1,7 @@
 package io.rollcall.server.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicyLoader;

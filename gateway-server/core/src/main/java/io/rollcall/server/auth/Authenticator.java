@@ -3,6 +3,7 @@ package io.rollcall.server.auth;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.RequiredCredentials;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.token.TokenVerifier;
 import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.ClientTrustManager;

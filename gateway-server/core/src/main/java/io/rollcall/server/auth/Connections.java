@@ -3,6 +3,7 @@ package io.rollcall.server.auth;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TrustPolicies;

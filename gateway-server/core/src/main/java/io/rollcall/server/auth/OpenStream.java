@@ -1,6 +1,7 @@
 package io.rollcall.server.auth;
 
 import io.rollcall.server.auth.identity.RequiredCredentials;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.TrustPolicy;
 import io.rollcall.server.error.RefusedException;

@@ -74,6 +74,7 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
         }
     }
 
+    /** Returns the override of a quota, such as {@code quota-nodes}, or empty if there is none. */
     public Optional<QuotaChange> find(String namespace, String quota) {
         return changes.get(key(namespace, quota)).map(stored -> withName(stored, quota));
     }
@@ -88,6 +89,7 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
         replace(change.namespace(), change.quota(), previous, change, conditions);
     }
 
+    /** Deletes an override, provided that all of the {@code conditions} hold. */
     public void remove(QuotaChange override, List<Change> conditions) throws IOException {
         replace(override.namespace(), override.quota(), Optional.of(override), null, conditions);
     }

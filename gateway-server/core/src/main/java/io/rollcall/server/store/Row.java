@@ -112,6 +112,7 @@ public final class Row<T> {
             Bootstrap bootstrap,
             LeaderRegister leader,
             @Nullable Integer branches) {
+        /** Returns the body of a namespace's own row. */
         public static NamespaceBody of(NamespaceState state) {
             return new NamespaceBody(
                     state.revision(),
@@ -140,6 +141,7 @@ public final class Row<T> {
             @Nullable LeaderRegister leader,
             @Nullable Bootstrap bootstrap) {
 
+        /** Returns the stored form of a log entry. */
         public static LogEntryBody of(LogEntry entry) {
             long epoch = entry.epoch();
             Change change = entry.change();
@@ -181,10 +183,12 @@ public final class Row<T> {
         }
     }
 
+    /** Returns the kind of row, which appears in error messages and is part of the checksum. */
     public String table() {
         return table;
     }
 
+    /** Encodes a value as JSON. */
     public String write(T value) throws IOException {
         return writer.writeValueAsString(value);
     }

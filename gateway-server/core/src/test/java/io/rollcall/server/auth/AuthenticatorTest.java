@@ -9,6 +9,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.RequiredCredentials;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -157,7 +158,7 @@ class AuthenticatorTest {
         new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
         assertThat(refusals).isEmpty();
 
-        policies.remove(new NamespaceName("alpha"));
+        TestTrustPolicies.remove(policies, new NamespaceName("alpha"));
         new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
         assertThat(refusals).containsOnly("open CREDENTIAL_REVOKED");
         assertThat(disconnects).containsOnly("disconnected");
@@ -188,14 +189,21 @@ class AuthenticatorTest {
         CallIdentity later = authenticate(connection, another).identity();
         assertRefused(Refusal.NOT_READY, () -> authenticator.requireStillValid(connection, waiting));
 
-        policies.remove(new NamespaceName("alpha"));
+        TestTrustPolicies.remove(policies, new NamespaceName("alpha"));
         assertRefused(Refusal.CREDENTIAL_REVOKED, () -> authenticator.requireStillValid(connection, later));
     }
 
     private void allowDiscoveryWithoutToken(boolean isAllowed) {
         TrustPolicy current = policies.find(new NamespaceName("alpha"));
-        policies.put(new TrustPolicy(
-                current.namespace(), current.trustDomain(), current.material(), current.tokens(), isAllowed, 0));
+        TestTrustPolicies.put(
+                policies,
+                new TrustPolicy(
+                        current.namespace(),
+                        current.trustDomain(),
+                        current.material(),
+                        current.tokens(),
+                        isAllowed,
+                        0));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.auth.cert.ValidPath;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -224,7 +225,7 @@ class ConnectionsTest {
         Queue<Runnable> scheduled = new ArrayDeque<>();
         ConnectionSweeper sweeper = new ConnectionSweeper(connections, scheduled::add, () -> 0);
         Connection connection = open(1);
-        policies.remove(ALPHA);
+        TestTrustPolicies.remove(policies, ALPHA);
         sweeper.sweepSoon();
         sweeper.sweepSoon();
         assertThat(scheduled).hasSize(1);
@@ -257,11 +258,11 @@ class ConnectionsTest {
         Queue<Runnable> scheduled = new ArrayDeque<>();
         ConnectionSweeper sweeper =
                 new ConnectionSweeper(connections, scheduled::add, () -> closed.size() * 1_000_000_000L);
-        policies.remove(ALPHA);
+        TestTrustPolicies.remove(policies, ALPHA);
         sweeper.sweep();
         runTasks(scheduled, 3);
 
-        policies.remove(BETA);
+        TestTrustPolicies.remove(policies, BETA);
         sweeper.sweep();
         runTasks(scheduled, 2);
         assertThat(disconnected).containsOnly(betaConnection);
@@ -281,8 +282,8 @@ class ConnectionsTest {
             }));
         }
         Connection betaConnection = open(beta.node(1).credential().certificate());
-        policies.remove(ALPHA);
-        policies.remove(BETA);
+        TestTrustPolicies.remove(policies, ALPHA);
+        TestTrustPolicies.remove(policies, BETA);
         sweep();
         sweep();
         assertThat(disconnected).contains(betaConnection);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.https.TestTicker;
-import io.rollcall.server.api.watch.DeferredSubscription;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.Ownership;

@@ -60,6 +60,7 @@ public final class RegistryMessages {
                 .build());
     }
 
+    /** Converts a namespace's leader, term and any conflict between claims. */
     public LeaderState leader(LeaderRegister leader) {
         LeaderState.Builder state =
                 LeaderState.newBuilder().setLeaderId(idOf(leader.leader())).setTerm(leader.term());
@@ -67,6 +68,7 @@ public final class RegistryMessages {
         return state.build();
     }
 
+    /** Converts a namespace's bootstrap state. */
     public BootstrapState bootstrap(Bootstrap bootstrap) {
         return BootstrapState.newBuilder()
                 .setEpoch(bootstrap.epoch())

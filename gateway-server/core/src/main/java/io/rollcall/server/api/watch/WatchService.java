@@ -16,6 +16,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.watch.DeferredSubscription;
 import io.rollcall.server.watch.Feed;
 import io.rollcall.server.watch.ResumePoint;
 import io.rollcall.server.watch.Subscription;

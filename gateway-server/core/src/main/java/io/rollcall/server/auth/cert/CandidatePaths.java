@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The search is bounded because its input is untrusted. Regardless of the bundle and the chain, validating all
  * candidates costs at most {@value #MAX_SIGNATURES} signature verifications (I4).
  */
-public final class CandidatePaths {
+final class CandidatePaths {
     /**
      * The maximum number of certificates that a client may send, including the leaf. Netty keeps only the first ten
      * certificates of a chain, so the limit must be below ten. This ensures that a chain long enough to be truncated is
@@ -51,8 +51,8 @@ public final class CandidatePaths {
      * @param path the certification path, leaf first
      * @param authority the trust anchor whose subject name matches the issuer name of the last certificate in the path
      */
-    public record Candidate(List<X509Certificate> path, TrustedCa authority) {
-        public Candidate {
+    record Candidate(List<X509Certificate> path, TrustedCa authority) {
+        Candidate {
             path = List.copyOf(path);
         }
     }
@@ -62,7 +62,7 @@ public final class CandidatePaths {
      *
      * @param sent the certificates that the client sent, leaf first
      */
-    public CandidatePaths(List<X509Certificate> sent, TrustBundle bundle) {
+    CandidatePaths(List<X509Certificate> sent, TrustBundle bundle) {
         this.bundle = bundle;
         X509Certificate leaf = sent.get(0);
         for (X509Certificate certificate : sent.subList(1, sent.size())) {
@@ -80,7 +80,7 @@ public final class CandidatePaths {
      * Returns the candidate paths. If the client sent its certificates in an order that already forms a path, that path
      * comes first.
      */
-    public List<Candidate> candidates() {
+    List<Candidate> candidates() {
         return found;
     }
 

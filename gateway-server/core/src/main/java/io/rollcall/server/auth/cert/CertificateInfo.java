@@ -21,6 +21,7 @@ public record CertificateInfo(
         String subject, String issuer, String serial, String fingerprint, Instant notBefore, Instant notAfter) {
     private static final int MAX_NAME_LENGTH = 200;
 
+    /** Summarizes a certificate. Its names are truncated and made printable. */
     public static CertificateInfo of(X509Certificate certificate) {
         return new CertificateInfo(
                 PresentedCertificate.subject(certificate),

@@ -14,6 +14,7 @@ public final class CertificateRefusedException extends CertificateException {
     private final Reason reason;
     private final transient @Nullable PresentedCertificate presented;
 
+    /** @param message a description of the problem for operators */
     public CertificateRefusedException(Reason reason, String message) {
         this(reason, message, null, null);
     }
@@ -34,6 +35,7 @@ public final class CertificateRefusedException extends CertificateException {
         return new CertificateRefusedException(reason, String.valueOf(getMessage()), this, certificate);
     }
 
+    /** Returns the reason that appears in metrics and in the audit log. */
     public Reason reason() {
         return reason;
     }

@@ -7,12 +7,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /** Decodes certificate and CRL extensions that the JDK exposes only as DER (X.690 §8.7). */
-public final class Extensions {
+final class Extensions {
     static final String CRL_NUMBER = "2.5.29.20"; // RFC 5280 §5.2.3
     static final String ISSUING_DISTRIBUTION_POINT = "2.5.29.28"; // RFC 5280 §5.2.5
     static final String NAME_CONSTRAINTS = "2.5.29.30"; // RFC 5280 §4.2.1.10
-    public static final String CERTIFICATE_POLICIES = "2.5.29.32"; // RFC 5280 §4.2.1.4
-    public static final String POLICY_MAPPINGS = "2.5.29.33"; // RFC 5280 §4.2.1.5
+    static final String CERTIFICATE_POLICIES = "2.5.29.32"; // RFC 5280 §4.2.1.4
+    static final String POLICY_MAPPINGS = "2.5.29.33"; // RFC 5280 §4.2.1.5
     private static final String SUBJECT_KEY_IDENTIFIER = "2.5.29.14"; // RFC 5280 §4.2.1.2
     private static final String AUTHORITY_KEY_IDENTIFIER = "2.5.29.35"; // RFC 5280 §4.2.1.1
 

@@ -31,7 +31,7 @@ public final class SignatureProviders {
      * Returns the name of a JCA provider that supports every signature algorithm in the certificate chain, or null to
      * use the JDK's default.
      */
-    public static @Nullable String forChain(List<X509Certificate> chain) {
+    static @Nullable String forChain(List<X509Certificate> chain) {
         boolean isSupported = chain.stream()
                 .allMatch(certificate -> CertificateSignatureProvider.ALGORITHMS.contains(certificate.getSigAlgName()));
         return CONSCRYPT != null && isSupported ? CertificateSignatureProvider.NAME : null;

@@ -46,7 +46,7 @@ public final class TrustBundle {
      * @throws IllegalArgumentException if the file is not a valid bundle or exceeds a limit
      * @throws StartRefusedException if the file contains a development CA and {@code dev} is not set
      */
-    public static TrustBundle load(String purpose, Path file, boolean dev) {
+    static TrustBundle load(String purpose, Path file, boolean dev) {
         String source = purpose + ": " + file;
         List<X509Certificate> authorities =
                 PemFile.certificates(purpose, file).stream().distinct().toList();
@@ -122,6 +122,7 @@ public final class TrustBundle {
         return ca.getNotAfter().toInstant().isBefore(now);
     }
 
+    /** Returns the trust anchors, including any that have expired. */
     public Set<X509Certificate> authorities() {
         return authorities;
     }

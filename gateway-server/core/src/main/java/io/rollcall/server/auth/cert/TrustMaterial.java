@@ -19,12 +19,14 @@ import java.util.Optional;
  * if the bundle contains a development CA outside development mode. The message names the file and suggests a fix.
  */
 public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
+    /** Loads a namespace's trust bundle and CRLs from their files. */
     public static TrustMaterial ofNamespace(IdentityConfig config, NamespaceConfig namespace, Instant now) {
         TrustBundle bundle =
                 TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), config.dev());
         return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
     }
 
+    /** Loads {@code peer-ca}, which must be set, and {@code peer-crl}. */
     public static TrustMaterial ofPeers(GatewayConfig config, Instant now) {
         TrustBundle bundle =
                 TrustBundle.load("peer-ca", config.get(Setting.PEER_CA).orElseThrow(), config.get(Setting.DEV));

@@ -49,6 +49,7 @@ public record CallIdentity(@Nullable Caller caller, String id, String address, S
         return caller == null ? null : caller.namespace();
     }
 
+    /** Returns this identity with the ID of the token that the caller presented. */
     public CallIdentity withToken(String tokenId) {
         return new CallIdentity(caller, id, address, serial, tokenId);
     }

@@ -138,6 +138,7 @@ public final class RemoteJwks implements KeySource {
         }
     }
 
+    /** Returns whether this source has the given configuration, so that a reload can keep using it. */
     public boolean matches(Endpoint other, RefreshPolicy otherPolicy) {
         return endpoint.equals(other) && refreshPolicy.equals(otherPolicy);
     }

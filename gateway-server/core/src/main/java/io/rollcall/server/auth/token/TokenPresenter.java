@@ -32,7 +32,7 @@ public final class TokenPresenter {
     /**
      * Returns the certificate's {@code x5t#S256} thumbprint: its SHA-256 hash in unpadded base64url (RFC 8705 §3.1).
      */
-    public String thumbprint() {
+    String thumbprint() {
         return thumbprint;
     }
 }

@@ -48,6 +48,10 @@ public final class TokenVerifier {
     private final SignatureVerifier signatures;
     private final SignatureBudget budget = new SignatureBudget();
 
+    /**
+     * @param audience the value that a token's {@code aud} claim must include
+     * @param maxLifetime the maximum time between a token's issue and its expiry
+     */
     public TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
         this.issuer = namespace.issuer();
         this.audience = audience;
@@ -70,7 +74,7 @@ public final class TokenVerifier {
      * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
      *     is earlier, in milliseconds since the epoch
      */
-    public record Result(String id, TokenKey signer, long validUntilMillis) {}
+    record Result(String id, TokenKey signer, long validUntilMillis) {}
 
     /**
      * @param knownSigner the key that an earlier verification found to have signed this same token, or null. While that
@@ -78,7 +82,7 @@ public final class TokenVerifier {
      * @throws RefusedException if the token is invalid, the signing keys are unavailable, or the {@link
      *     SignatureBudget} is exhausted
      */
-    public Result verify(String jwt, TokenPresenter presenter, @Nullable TokenKey knownSigner, Instant now) {
+    Result verify(String jwt, TokenPresenter presenter, @Nullable TokenKey knownSigner, Instant now) {
         SignedJWT token = parse(jwt);
         signatures.checkHeader(token.getHeader());
         KeySource.Keys current = keys.keys();
@@ -196,6 +200,7 @@ public final class TokenVerifier {
         }
     }
 
+    /** Returns a TOKEN_MALFORMED refusal. The description is sent to the caller and must not contain the token. */
     public static RefusedException malformed(String problem) {
         return Refusal.TOKEN_MALFORMED.because("token: " + problem);
     }

@@ -11,7 +11,7 @@ package io.rollcall.server.auth.token;
  *     in milliseconds since the epoch
  */
 public record VerifiedToken(String header, String id, TokenKey signer, long generation, long validUntilMillis) {
-    public boolean isValidFor(String header, long generation, long nowMillis) {
+    boolean isValidFor(String header, long generation, long nowMillis) {
         return nowMillis < validUntilMillis && this.generation == generation && this.header.equals(header);
     }
 }

@@ -51,6 +51,7 @@ public final class CertificateBlocklist {
         return blocks.get(key(holder.toString(), serial)).isPresent();
     }
 
+    /** Returns the certificate's block, or empty if the certificate is not blocked. */
     public Optional<CertificateBlock> find(MemberCertificate certificate) {
         return blocks.get(key(certificate));
     }
@@ -62,15 +63,18 @@ public final class CertificateBlocklist {
                 .toList();
     }
 
+    /** Returns the number of blocked certificates in a namespace. */
     public int count(String namespace) {
         return blocks.matching(block -> block.certificate().namespace().equals(namespace))
                 .size();
     }
 
+    /** Stores a block, provided that all of the {@code conditions} hold. */
     public void add(CertificateBlock block, List<Change> conditions) throws IOException {
         blocks.replace(key(block.certificate()), null, block, conditions);
     }
 
+    /** Deletes a block, provided that all of the {@code conditions} hold. */
     public void remove(CertificateBlock block, List<Change> conditions) throws IOException {
         blocks.replace(key(block.certificate()), block, null, conditions);
     }

@@ -36,7 +36,7 @@ public final class TrustPolicies {
     private volatile Consumer<NamespaceName> onDropped = namespace -> {};
 
     /** Creates an instance with an empty certificate blocklist. */
-    public TrustPolicies() {
+    TrustPolicies() {
         this((holder, serial) -> false);
     }
 
@@ -70,12 +70,13 @@ public final class TrustPolicies {
         onChange = listener;
     }
 
+    /** Returns the namespace's active policy, or null if the namespace is not served. */
     public @Nullable TrustPolicy find(NamespaceName namespace) {
         return active.get(namespace);
     }
 
     /** Activates a policy, atomically replacing the namespace's previous policy. */
-    public void put(TrustPolicy loaded) {
+    void put(TrustPolicy loaded) {
         onServed.accept(loaded.namespace());
         active.put(loaded.namespace(), loaded.withGeneration(generations.incrementAndGet()));
         onChange.run();
@@ -97,14 +98,14 @@ public final class TrustPolicies {
     }
 
     /** Stops serving a namespace, so that all of its callers are refused. */
-    public void remove(NamespaceName namespace) {
+    void remove(NamespaceName namespace) {
         active.remove(namespace);
         onDropped.accept(namespace);
         onChange.run();
     }
 
     /** Returns whether the namespace has an active trust policy. */
-    public boolean serves(NamespaceName namespace) {
+    boolean serves(NamespaceName namespace) {
         return active.containsKey(namespace);
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.server.auth.trust;
 import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.auth.identity.RequiredCredentials;
 import io.rollcall.server.auth.token.KeySource;
+import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.token.TokenVerifier;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
@@ -22,7 +23,8 @@ public record TrustPolicy(
         TrustMaterial material,
         TokenVerifier tokens,
         boolean allowsDiscoveryWithoutToken,
-        long generation) {
+        long generation)
+        implements TokenCache.Policy {
 
     /** Builds a policy without activating it. */
     static TrustPolicy of(IdentityConfig config, NamespaceConfig namespace, TrustMaterial material, KeySource keys) {
@@ -36,7 +38,7 @@ public record TrustPolicy(
                 0);
     }
 
-    public TrustPolicy withGeneration(long generation) {
+    TrustPolicy withGeneration(long generation) {
         return new TrustPolicy(namespace, trustDomain, material, tokens, allowsDiscoveryWithoutToken, generation);
     }
 

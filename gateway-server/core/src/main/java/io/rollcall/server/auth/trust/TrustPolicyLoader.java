@@ -114,7 +114,7 @@ public final class TrustPolicyLoader {
     }
 
     /** Triggers a fetch of every remote JWKS without blocking. */
-    public void fetchKeys() {
+    void fetchKeys() {
         activeSources.values().forEach(RemoteJwks::fetchSoon);
         candidates.values().forEach(RemoteJwks::fetchSoon);
     }

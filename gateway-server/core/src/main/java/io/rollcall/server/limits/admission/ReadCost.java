@@ -19,7 +19,7 @@ public final class ReadCost {
     static final int BYTES_PER_READ = 64 << 10;
 
     /** The instance for calls that are not rate limited. */
-    public static final ReadCost FREE = new ReadCost(null);
+    static final ReadCost FREE = new ReadCost(null);
 
     static final Context.Key<ReadCost> KEY = Context.keyWithDefault("rollcall-read-cost", FREE);
 

@@ -35,7 +35,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
      * @param services all gRPC services whose calls are to be measured
      * @param times receives the durations of successful unary calls
      */
-    public CallMetrics(
+    CallMetrics(
             MeterRegistry registry, Collection<ServerServiceDefinition> services, HandlingTimes times, Ticker ticker) {
         this.ticker = ticker;
         this.times = times;

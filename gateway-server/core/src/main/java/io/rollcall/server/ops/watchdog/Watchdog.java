@@ -108,7 +108,7 @@ public final class Watchdog implements AutoCloseable {
     }
 
     /** Stops watching a thread, so that its termination is not reported as a failure. */
-    public void unwatch(ThreadHeartbeat heartbeat) {
+    void unwatch(ThreadHeartbeat heartbeat) {
         watched.remove(heartbeat);
     }
 

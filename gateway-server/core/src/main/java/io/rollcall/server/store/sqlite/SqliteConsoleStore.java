@@ -53,7 +53,7 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      * @param isExpected whether an earlier start has run the console in the directory
      * @throws IOException if the store is expected but missing; the message explains what to do
      */
-    public static void requireNotLost(Path directory, boolean isExpected) throws IOException {
+    static void requireNotLost(Path directory, boolean isExpected) throws IOException {
         DatabaseFile file = fileIn(directory);
         new DatabaseCreation(file).requestUnlessLost(isExpected);
         if (!file.exists() && DatabaseFile.in(directory).exists()) {

@@ -78,7 +78,7 @@ public final class SqliteStore implements RegistryStore {
      * @param hasAuditLog whether an earlier start has left an audit log in the directory
      * @throws IOException if the store is missing from a directory that has been used; the message explains what to do
      */
-    public static void requireNotLost(Path directory, boolean hasAuditLog) throws IOException {
+    static void requireNotLost(Path directory, boolean hasAuditLog) throws IOException {
         new DatabaseCreation(DatabaseFile.in(directory))
                 .requestUnlessLost(hasAuditLog || Files.exists(directory.resolve(SqliteConsoleStore.FILE)));
     }

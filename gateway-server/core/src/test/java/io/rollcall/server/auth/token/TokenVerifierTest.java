@@ -9,7 +9,6 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.auth.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -249,9 +248,11 @@ class TokenVerifierTest {
     @Test
     void i4_aPolicyChangeThatKeepsTheKey_doesNotVerifyTheSignatureAgain() {
         VerifiedToken first = verify(validSpec, NOW);
-        TrustPolicy reloaded = TestTrustPolicies.of(config, clock).find(ALPHA).withGeneration(99);
+        TrustPolicies reloadedPolicies = TestTrustPolicies.of(config, clock);
+        reloadedPolicies.advanceGeneration(ALPHA);
+        TrustPolicy reloaded = reloadedPolicies.find(ALPHA);
         VerifiedToken second = tokens.verify(presenter, reloaded, first.header(), first, NOW.toEpochMilli());
-        assertThat(second.generation()).isEqualTo(99);
+        assertThat(second.generation()).isEqualTo(reloaded.generation()).isNotEqualTo(first.generation());
         assertThat(second.signer()).isSameAs(first.signer());
     }
 }

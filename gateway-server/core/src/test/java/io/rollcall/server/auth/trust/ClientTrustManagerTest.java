@@ -15,7 +15,6 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.cert.HandshakeFailure;
-import io.rollcall.server.auth.cert.SignatureProviders;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
@@ -242,17 +241,6 @@ class ClientTrustManagerTest {
         return algorithm.startsWith("RSA")
                 ? RsaKeys.generate(algorithm, 2048)
                 : KeyPairGenerator.getInstance(algorithm).generateKeyPair();
-    }
-
-    @Test
-    void conscryptVerifiesSupportedAlgorithms_andTheJdkTheRest() throws Exception {
-        KeyPair pss = newKeys("RSASSA-PSS");
-        CertificateIssuer unusual = CertificateIssuer.selfSigned(CA.keys(pss), clock);
-
-        assertThat(SignatureProviders.forChain(List.of(issuedByAlpha(alpha.nodeSpec(1)))))
-                .isEqualTo("RollcallSignatures");
-        assertThat(SignatureProviders.forChain(List.of(issuedByAlpha(alpha.nodeSpec(1)), unusual.authority())))
-                .isNull();
     }
 
     @Test

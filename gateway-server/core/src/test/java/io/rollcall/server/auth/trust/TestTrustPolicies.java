@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import java.time.Clock;
 import java.util.concurrent.Executors;
@@ -40,7 +41,18 @@ public final class TestTrustPolicies {
                 background);
     }
 
-    static ClientTrustManager trust(IdentityConfig config, Clock clock) {
+    /** Activates a policy without loading any files. */
+    public static void put(TrustPolicies policies, TrustPolicy policy) {
+        policies.put(policy);
+    }
+
+    /** Stops serving a namespace. */
+    public static void remove(TrustPolicies policies, NamespaceName namespace) {
+        policies.remove(namespace);
+    }
+
+    /** Returns a trust manager for the policies of all configured namespaces. */
+    public static ClientTrustManager trust(IdentityConfig config, Clock clock) {
         return new ClientTrustManager(of(config, clock), clock);
     }
 }

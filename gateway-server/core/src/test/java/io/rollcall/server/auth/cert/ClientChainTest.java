@@ -1,4 +1,4 @@
-package io.rollcall.server.auth.trust;
+package io.rollcall.server.auth.cert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -11,12 +11,9 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.auth.cert.CandidatePaths;
-import io.rollcall.server.auth.cert.CertificateRefusedException;
-import io.rollcall.server.auth.cert.Extensions;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
-import io.rollcall.server.auth.cert.PresentedCertificate;
-import io.rollcall.server.auth.cert.TrustBundle;
+import io.rollcall.server.auth.trust.ClientTrustManager;
+import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
@@ -542,5 +539,15 @@ class ClientChainTest {
                             .hasSizeLessThanOrEqualTo(201)
                             .doesNotContain("\u202E", "\n");
                 });
+    }
+
+    @Test
+    void conscryptVerifiesSupportedAlgorithms_andTheJdkTheRest() throws Exception {
+        KeyPair pss = RsaKeys.generate("RSASSA-PSS", 2048);
+        CertificateIssuer unusual = CertificateIssuer.selfSigned(ca("pss").keys(pss), CLOCK);
+
+        assertThat(SignatureProviders.forChain(List.of(leaf))).isEqualTo("RollcallSignatures");
+        assertThat(SignatureProviders.forChain(List.of(leaf, unusual.authority())))
+                .isNull();
     }
 }

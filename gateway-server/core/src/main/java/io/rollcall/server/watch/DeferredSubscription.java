@@ -1,6 +1,5 @@
-package io.rollcall.server.api.watch;
+package io.rollcall.server.watch;
 
-import io.rollcall.server.watch.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +24,7 @@ public final class DeferredSubscription {
         }
     }
 
+    /** Stops the subscription, immediately or when it is attached. */
     public synchronized void cancel() {
         isCanceled = true;
         if (subscription != null) {
@@ -32,7 +32,8 @@ public final class DeferredSubscription {
         }
     }
 
-    synchronized void onReady() {
+    /** Notifies the subscription, if there is one, that the stream can accept more messages. */
+    public synchronized void onReady() {
         if (subscription != null) {
             subscription.onReady();
         }

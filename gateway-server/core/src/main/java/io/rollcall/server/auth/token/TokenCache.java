@@ -1,12 +1,7 @@
-package io.rollcall.server.auth;
+package io.rollcall.server.auth.token;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.rollcall.server.auth.token.TokenKey;
-import io.rollcall.server.auth.token.TokenPresenter;
-import io.rollcall.server.auth.token.TokenVerifier;
-import io.rollcall.server.auth.token.VerifiedToken;
-import io.rollcall.server.auth.trust.TrustPolicy;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import java.time.Instant;
@@ -30,9 +25,18 @@ import org.jspecify.annotations.Nullable;
  * policy changes. This class is thread-safe and never blocks.
  */
 public final class TokenCache {
-    public static final int MAX_TOKEN_LENGTH = 4096;
+    static final int MAX_TOKEN_LENGTH = 4096;
     private static final long CACHE_CHARS = 32L << 20;
     private static final String SCHEME = "Bearer ";
+
+    /** The part of a namespace's trust policy that applies to tokens. */
+    public interface Policy {
+        /** Returns the namespace's verifier. */
+        TokenVerifier tokens();
+
+        /** Returns a number that changes whenever tokens must be verified again. */
+        long generation();
+    }
 
     private record CacheKey(String thumbprint, String header) {}
 
@@ -58,11 +62,7 @@ public final class TokenCache {
      *     this connection earlier but a change to the keys or the trust policy has invalidated it.
      */
     public VerifiedToken verify(
-            TokenPresenter presenter,
-            TrustPolicy policy,
-            @Nullable String header,
-            @Nullable VerifiedToken last,
-            long now) {
+            TokenPresenter presenter, Policy policy, @Nullable String header, @Nullable VerifiedToken last, long now) {
         if (header == null) {
             throw Refusal.TOKEN_MISSING.because("the call has no token; send the header 'authorization: Bearer <JWT>'");
         }
@@ -84,7 +84,7 @@ public final class TokenCache {
     }
 
     private VerifiedToken lookUp(
-            TokenPresenter presenter, TrustPolicy policy, String header, @Nullable TokenKey knownSigner, long now) {
+            TokenPresenter presenter, Policy policy, String header, @Nullable TokenKey knownSigner, long now) {
         if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             throw TokenVerifier.malformed("expected 'Bearer <JWT>'");
         }
