@@ -2,8 +2,10 @@ package io.rollcall.server.cluster.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
@@ -160,6 +162,15 @@ class SlotsTest {
         Gateway first = new Gateway("a", "a:1");
         first.step();
         assertThat(first.owned).hasSize(RULES.slots());
+    }
+
+    /** A starting gateway has no lease yet, so it could mistake a key that has no lease for its own claim. */
+    @Test
+    void aClaimWithoutALease_doesNotPromoteAStartingGateway() throws IOException {
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.slot(0), ByteString.copyFromUtf8("b"), 0))
+                .build());
+        assertThat(new Gateway("a", "a:1").owned).isEmpty();
     }
 
     @Test
