@@ -2,44 +2,63 @@ package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
-import io.rollcall.server.cluster.membership.Reachability;
-import io.rollcall.server.cluster.peer.PeerAddress;
-import io.rollcall.server.cluster.peer.PeerDirectory;
+import io.rollcall.server.cluster.membership.AdvertisedHost;
+import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.cluster.membership.MemberPublisher;
+import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.membership.PeerFailureDetector;
+import io.rollcall.server.cluster.membership.Roster;
+import io.rollcall.server.cluster.ownership.OwnershipLoop;
+import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.Slots;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
+import io.rollcall.server.store.etcd.EtcdCompactor;
+import io.rollcall.server.store.etcd.EtcdConsoleStore;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /** Gateways that share their state through etcd, and divide the namespaces among themselves. */
-final class EtcdCluster implements Cluster, PeerDirectory {
+final class EtcdCluster implements Cluster {
     private final GatewayConfig config;
-    private final Alarms alarms;
     private final Clock clock;
     private final Ticker ticker;
     private final Closer resources;
-    private final ClusterCoordinator coordinator;
+    private final EtcdStore store;
+    private final EtcdConsoleStore consoleStore;
+    private final MemberPublisher publisher;
+    private final OwnershipLoop loop;
+    private final EtcdPeerDirectory peers;
+    private final EtcdMaintenance maintenance;
+    private final ClusterStatus status;
 
     private EtcdCluster(
             GatewayConfig config,
@@ -52,27 +71,59 @@ final class EtcdCluster implements Cluster, PeerDirectory {
             Closer resources)
             throws IOException {
         this.config = config;
-        this.alarms = alarms;
         this.clock = clock;
         this.ticker = ticker;
         this.resources = resources;
-        this.coordinator = new ClusterCoordinator(
-                config,
-                dataDir,
-                random,
-                clock,
-                ticker,
+        EtcdClient etcd = new EtcdClient(EtcdAddress.of(config));
+        resources.register(etcd::close);
+        SeenRevision seen = SeenRevision.in(dataDir, random);
+        String self = seen.gateway();
+        String prefix = config.get(Setting.ETCD_PREFIX);
+        EtcdKeys keys = new EtcdKeys(prefix);
+        SlotRules rules = SlotRules.of(
+                config.get(Setting.CLUSTER_LEASE_TTL),
+                config.get(Setting.CLUSTER_GRACE).orElse(config.get(Setting.HEARTBEAT_INTERVAL)));
+        // The ownership loop and the maintenance each have a dedicated thread, because they can block on etcd for
+        // seconds.
+        SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
+        SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
+        ExecutorService background = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+                .setNameFormat("gateway-claim-check")
+                .setDaemon(true)
+                .build());
+
+        GatewayLease lease = new GatewayLease(etcd, rules.ttl(), rules.maxAckWindow(), ticker);
+        Membership membership = new Membership(keys, self, ticker);
+        Slots slots = new Slots(rules, etcd, keys, lease, membership, ticker, background);
+        store = new EtcdStore(
+                etcd, keys, seen, slots, List.of(membership, slots), random, EtcdStore.TimeSource.real(ticker));
+        slots.releaseStaleClaims();
+        consoleStore = new EtcdConsoleStore(etcd, prefix);
+        resources.register(consoleStore::close);
+
+        publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
+        configure(config);
+        audit.roster().joined(self, store.registryId());
+        Roster roster = new Roster(etcd, keys, self, config.get(Setting.AUDIT_RETENTION), clock, audit.roster());
+        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, ownershipTimer);
+        PeerFailureDetector failureDetector = new PeerFailureDetector(etcd, membership, slots::owners, background);
+        peers = new EtcdPeerDirectory(config.get(Setting.HOST), membership, slots, publisher, failureDetector, alarms);
+        maintenance = new EtcdMaintenance(
+                etcd,
+                store,
+                seen,
+                new EtcdCompactor(etcd, prefix, config.get(Setting.ETCD_COMPACT)),
+                () -> membership.differingSettings(publisher.settings()),
                 alarms,
-                audit.roster(),
-                opened -> resources.register(() -> {
-                    try {
-                        opened.close();
-                    } catch (Exception e) {
-                        throw new IOException(e);
-                    }
-                }));
-        resources.register(coordinator::close);
-        resources.register(coordinator.store::close);
+                config.get(Setting.DEV),
+                maintenanceTimer);
+        status = new ClusterStatus(membership, slots, maintenance);
+
+        // Resources are closed in reverse order, so the store releases the slots first.
+        resources.register(maintenance::saveSeenRevision);
+        List.of(background, maintenanceTimer, ownershipTimer)
+                .forEach(threads -> resources.register(threads::shutdownNow));
+        resources.register(store::close);
     }
 
     static EtcdCluster open(
@@ -105,17 +156,19 @@ final class EtcdCluster implements Cluster, PeerDirectory {
 
     @Override
     public RegistryStore registryStore() {
-        return coordinator.store;
+        return store;
     }
 
     @Override
     public ConsoleStore consoleStore() {
-        return coordinator.console;
+        return consoleStore;
     }
 
     @Override
     public void join(Registry registry) {
-        coordinator.join(registry);
+        maintenance.start();
+        loop.join(registry);
+        status.follow(registry);
     }
 
     @Override
@@ -124,80 +177,41 @@ final class EtcdCluster implements Cluster, PeerDirectory {
         if (config.get(Setting.PEER_PORT).isEmpty()) {
             return Forwarding.NONE;
         }
-        PeerNetwork network = new PeerNetwork(config, this, audit.access(), audit.refusals(), reports, clock, ticker);
-        return new PeerForwarding(config, network, this, registry, leases, threads, ticker);
+        PeerNetwork network = new PeerNetwork(config, peers, audit.access(), audit.refusals(), reports, clock, ticker);
+        return new PeerForwarding(config, network, peers, registry, leases, threads, ticker);
     }
 
     @Override
     public void advertise(int nodePort, int consolePort) {
-        coordinator.advertiseAddresses(
-                config.get(Setting.HOST), nodePort, consolePort, config.get(Setting.CONSOLE_URL));
+        AdvertisedHost host = AdvertisedHost.of(config.get(Setting.HOST));
+        publisher.advertise(
+                host.address(nodePort),
+                config.get(Setting.CONSOLE_URL).map(URI::toString).orElse("https://" + host.address(consolePort)));
     }
 
     @Override
     public boolean isIsolated() {
-        return coordinator.isIsolated();
+        return loop.isIsolated();
     }
 
     @Override
     public boolean isOutdated() {
-        return coordinator.store.isOutdated();
+        return store.isOutdated();
     }
 
     @Override
     public Optional<GatewayClusterView> status() {
-        return Optional.of(coordinator.status());
-    }
-
-    @Override
-    public Optional<PeerAddress> ownerOf(NamespaceName namespace) {
-        return coordinator.ownerOf(namespace);
-    }
-
-    @Override
-    public boolean hasOwningPeer() {
-        return coordinator.hasOwningPeer();
-    }
-
-    @Override
-    public Set<PeerAddress> others() {
-        return coordinator.others();
-    }
-
-    @Override
-    public boolean isRunning(String peerId) {
-        return coordinator.membership.isRunning(peerId);
-    }
-
-    @Override
-    public void advertisePeerPort(int port, String peerId) {
-        coordinator.advertisePeerAddress(config.get(Setting.HOST), port, peerId);
-    }
-
-    @Override
-    public void onDisconnect(PeerAddress peer) {
-        coordinator.onDisconnect(peer);
-    }
-
-    @Override
-    public void reportUnreachable(Set<String> unreachable, Set<String> revoked) {
-        coordinator.report(new Reachability(unreachable, revoked));
-        alarms.raiseIf(
-                coordinator.slots.hasSteppedDown(),
-                AlarmType.STEPPED_DOWN,
-                "this gateway has stepped down because it cannot communicate with other gateways",
-                "this gateway has given up all its namespaces, and its readiness probe fails",
-                PeerNetwork.REMEDY);
+        return Optional.of(status.view());
     }
 
     @Override
     public void configure(GatewayConfig changed) {
-        coordinator.configure(changed);
+        publisher.reportSettings(config.clusterWideSettings(changed));
     }
 
     @Override
     public void leave() {
-        coordinator.leave();
+        loop.leave();
     }
 
     @Override

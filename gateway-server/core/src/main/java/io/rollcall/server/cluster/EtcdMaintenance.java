@@ -32,6 +32,7 @@ final class EtcdMaintenance {
     private final Supplier<SortedSet<String>> differingSettings;
     private final Alarms alarms;
     private final boolean isDev;
+    private final ScheduledExecutorService timer;
     private volatile String warning = "";
 
     /** @param differingSettings returns the settings that must be the same on all gateways, but are not */
@@ -42,7 +43,8 @@ final class EtcdMaintenance {
             EtcdCompactor compactor,
             Supplier<SortedSet<String>> differingSettings,
             Alarms alarms,
-            boolean isDev) {
+            boolean isDev,
+            ScheduledExecutorService timer) {
         this.etcd = etcd;
         this.store = store;
         this.seen = seen;
@@ -50,10 +52,10 @@ final class EtcdMaintenance {
         this.differingSettings = differingSettings;
         this.alarms = alarms;
         this.isDev = isDev;
+        this.timer = timer;
     }
 
-    /** @param timer a dedicated thread, because the tasks can block on etcd for seconds */
-    void start(ScheduledExecutorService timer) {
+    void start() {
         var unusedCheck = timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
         var unusedCompaction =
                 timer.scheduleWithFixedDelay(this::compact, 0, EtcdCompactor.INTERVAL.toSeconds(), TimeUnit.SECONDS);
