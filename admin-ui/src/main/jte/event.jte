@@ -12,7 +12,7 @@
     <dl class="facts">
         <dt>Time</dt><dd><time datetime="${event.time().toString()}">${Formats.timestamp(event.time())}</time>, ${Formats.ago(event.time(), model.now())}</dd>
         @if(event.descriptions().size() > 1)<dt>Changes</dt><dd>@for(var description : event.descriptions())<p>${description}</p>@endfor</dd>@endif
-        @if(event.line().isPresent())<dt>Audit log line</dt><dd class="num">${Formats.number(event.line().getAsLong())}</dd>@endif
+        @if(event.line().isPresent())<dt>Audit record</dt><dd class="num">${Formats.number(event.line().getAsLong())}</dd>@endif
         <dt>Kind</dt><dd>${Formats.capitalized(event.kind().name())}</dd>
         <dt>Namespace</dt><dd>@if(event.namespace().isEmpty())<span class="muted">none or unverified</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</dd>
         @if(event.node().isPresent() && !event.namespace().isEmpty())<dt>Node</dt><dd><a href="/namespaces/${event.namespace()}/nodes/${event.node().getAsInt()}">${event.node().getAsInt()}</a></dd>@endif

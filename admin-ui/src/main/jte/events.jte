@@ -48,11 +48,10 @@
     </nav>
     @endif
     @endif
-    @if(model.page().since().isPresent())<p class="small">This list goes back to ${Formats.timestamp(model.page().since().get())}. For older events, see the audit log in the gateway's data directory.</p>@endif
-    @if(model.verifiedLines().isPresent())
-    !{var verified = model.verifiedLines().get();}
-    !{String verify = "scripts/audit-verify data --head " + verified.head();}
-    <p class="small" data-testid="chain">The audit log's hash chain has been verified from line ${Formats.number(verified.from())} to line ${Formats.number(verified.to())}. To check the whole log for edits, copy and run the <code>scripts/audit-verify</code> command. The command includes the hash of the log's current last line. Save the command on another machine, and you can run it later to check that the log has not been truncated. <button class="button copy" type="button" data-copy="${verify}">Copy command</button></p>
+    @if(model.page().since().isPresent())<p class="small">This list goes back to ${Formats.timestamp(model.page().since().get())}. To search the whole audit log, use <code>scripts/audit-export</code>.</p>@endif
+    @if(model.auditHead().isPresent())
+    !{String verify = "scripts/audit-verify data --head " + model.auditHead().get();}
+    <p class="small" data-testid="chain">To check the audit log for edits, copy and run the <code>scripts/audit-verify</code> command. The command includes the hash of the log's latest checkpoint, which is written every five minutes. Save the command on another machine, and you can run it later to check that the log has not been truncated. <button class="button copy" type="button" data-copy="${verify}">Copy command</button></p>
     @endif
 </section>
 </div>

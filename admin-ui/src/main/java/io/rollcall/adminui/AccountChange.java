@@ -4,8 +4,8 @@ import io.rollcall.adminui.ConsoleAudit.UserAction;
 import java.util.Arrays;
 
 /**
- * An administrator's change to an account or an API token. The audit log archives these actions separately, so that no
- * tenant can displace their records.
+ * An administrator's change to an account or an API token. The audit log keeps these actions in their own chain, so
+ * that no tenant can displace their records.
  */
 public enum AccountChange {
     ADD_ACCOUNT("add-account"),

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 
 /**
  * The part of {@link ConsoleBackend} that reports on individual nodes, quotas, credentials and past events. All methods
- * are thread-safe and return immediately.
+ * are thread-safe. Only {@link #events} and {@link #refusals} may read from disk.
  */
 public interface ConsoleReports {
 
@@ -33,10 +33,10 @@ public interface ConsoleReports {
     EventPage events(EventQuery query);
 
     /**
-     * Returns the range of audit log lines whose hash chain is known to be intact, or empty if there are no such lines.
-     * The range covers the lines that the gateway verified at startup and the lines that it has written since.
+     * Returns the head of the audit log's latest checkpoint, in the form that {@code audit-verify --head} accepts, or
+     * empty if the user may not see it.
      */
-    Optional<VerifiedLines> verifiedLines();
+    Optional<String> auditHead();
 
     /**
      * Returns the validity periods of the gateway's own certificates and of every namespace's CA certificates, ordered
@@ -269,7 +269,7 @@ public interface ConsoleReports {
      *
      * @param events the events, newest first
      * @param hasOlder whether there are older matching events
-     * @param since the time of the oldest event in memory that the user may see, or empty if there is none
+     * @param since the time back to which events were searched, or empty if the user may see no events
      */
     record EventPage(List<GatewayEvent> events, boolean hasOlder, Optional<Instant> since) {
         public EventPage {
@@ -278,18 +278,9 @@ public interface ConsoleReports {
     }
 
     /**
-     * A range of audit log lines with an intact hash chain. The range covers the lines that the gateway verified at
-     * startup and the lines that the gateway has written since. The gateway never reads these lines again, so only
-     * {@code scripts/audit-verify} can detect later tampering.
-     *
-     * @param head the line number and hash of the last line, in the format that {@code audit-verify --head} accepts
-     */
-    record VerifiedLines(long from, long to, String head) {}
-
-    /**
      * An event from the audit log.
      *
-     * @param line the event's line number in the audit log, or empty if the user may not see that number
+     * @param line the number of the event's record in its audit chain, or empty if the user may not see that number
      * @param namespace the namespace, or empty if the event has none or the caller is not authenticated
      * @param summary a summary of the whole event, in one sentence without a final period
      * @param descriptions one sentence for each registry change in the event, or a single sentence for other kinds of
@@ -328,8 +319,8 @@ public interface ConsoleReports {
         }
 
         /**
-         * Returns a copy without the fields that require access to all namespaces: the line number, which counts the
-         * events of all tenants, and the IP address of a console user.
+         * Returns a copy without the fields that require access to all namespaces: the record number, which may count
+         * the events of all tenants, and the IP address of a console user.
          */
         public GatewayEvent redacted() {
             boolean isFromConsole = kind == EventKind.CONSOLE || caller.startsWith("console/");

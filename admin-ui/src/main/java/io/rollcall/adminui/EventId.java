@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /**
  * Identifies an event in the console, and orders events by time. Its text form is {@code alpha-1769860800000001}.
  *
- * <p>An ID depends only on the events of its own namespace (I1). The audit log's line numbers cannot serve as IDs,
- * because their gaps would reveal how many events other tenants have.
+ * <p>An ID depends only on the events of its own namespace (I1). The audit log's record numbers cannot serve as IDs,
+ * because some of a tenant's events are numbered together with those of other tenants.
  *
  * @param namespace the event's namespace, or {@link ConsoleBackend#GATEWAY} if the event has none
  * @param number the event's time in microseconds since the Unix epoch, raised if necessary so that the numbers of a

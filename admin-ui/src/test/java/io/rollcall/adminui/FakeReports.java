@@ -119,8 +119,8 @@ public final class FakeReports implements ConsoleReports {
     }
 
     @Override
-    public Optional<VerifiedLines> verifiedLines() {
-        return Optional.of(new VerifiedLines(17_002, 18_204, "18204:" + "9f".repeat(32)));
+    public Optional<String> auditHead() {
+        return Optional.of("18204:" + "9f".repeat(32));
     }
 
     @Override

@@ -297,10 +297,8 @@ class NodePagesTest extends ConsoleTest {
         assertThat(json.get(0).get("node").asInt()).isEqualTo(17);
         assertThat(browser.get("/events?size=2").body()).contains("before=gateway-7");
 
-        assertThat(browser.get("/events").body())
-                .contains("verified from line 17\u202f002 to line 18\u202f204", "--head 18204:9f9f");
-        assertThat(json("/api/v1/audit").get("verified_lines").get("to").asLong())
-                .isEqualTo(18_204);
+        assertThat(browser.get("/events").body()).contains("latest checkpoint", "--head 18204:9f9f");
+        assertThat(json("/api/v1/audit").get("audit_head").asText()).startsWith("18204:9f9f");
         assertThat(fixture.signedIn("anna", "operator", "alpha").get("/events").body())
                 .as("the line count would reveal the activity of other tenants")
                 .doesNotContain("18204", "verified");

@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
-import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.adminui.events.EventRequests;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Instant;
@@ -27,7 +26,7 @@ public final class EventApi {
             Events envelope = new Events(
                     page.since().orElse(null),
                     page.hasOlder(),
-                    reports.verifiedLines().orElse(null),
+                    reports.auditHead().orElse(null),
                     List.of());
             JsonLists.respond(
                     ctx,
@@ -40,17 +39,16 @@ public final class EventApi {
     }
 
     /**
-     * @param since the time of the oldest event in memory that the user may see
-     * @param verifiedLines the range of audit log lines whose hash chain is intact; null unless the user has access to
-     *     all namespaces
+     * @param since the time back to which events were searched
+     * @param auditHead the head of the latest checkpoint; null unless the user has access to all namespaces
      */
     record Events(
             @Nullable Instant since,
             boolean hasOlder,
-            @Nullable VerifiedLines verifiedLines,
+            @Nullable String auditHead,
             List<Event> events) {}
 
-    /** @param line the line number in the audit log; null unless the user has access to all namespaces */
+    /** @param line the number of the record in its audit chain; null unless the user has access to all namespaces */
     record Event(
             String id,
             @Nullable Long line,

@@ -54,7 +54,7 @@ public final class EventRequests {
         return EventId.parse(ctx.pathParam("event"))
                 .flatMap(id -> find(reports, id))
                 .orElseThrow(() -> new NotFoundResponse(
-                        "This event is not available in the console. It may still be in the audit log files."));
+                        "This event is not in this gateway's audit log. Retention may have deleted it."));
     }
 
     private static Optional<GatewayEvent> find(ConsoleReports reports, EventId id) {

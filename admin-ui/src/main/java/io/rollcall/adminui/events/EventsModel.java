@@ -2,7 +2,6 @@ package io.rollcall.adminui.events;
 
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
-import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.Parameters;
@@ -12,11 +11,10 @@ import java.util.Optional;
 /**
  * The model of the event list.
  *
- * @param verifiedLines the range of audit log lines whose hash chain is intact, or empty if the user may not see that
- *     range
+ * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
  * @param revision the sum of the revisions of all namespaces, which the browser uses to detect that the page is stale
  */
-public record EventsModel(EventQuery query, EventPage page, Optional<VerifiedLines> verifiedLines, long revision) {
+public record EventsModel(EventQuery query, EventPage page, Optional<String> auditHead, long revision) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new

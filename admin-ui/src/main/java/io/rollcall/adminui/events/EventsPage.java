@@ -39,7 +39,7 @@ public final class EventsPage {
         EventsModel model = new EventsModel(
                 query,
                 backend.reports().events(query),
-                backend.reports().verifiedLines(),
+                backend.reports().auditHead(),
                 View.revision(backend.namespaces()));
         return new View(
                 "Events",

@@ -49,12 +49,12 @@ final class PermittedReports implements ConsoleReports {
     }
 
     /**
-     * Returns empty unless the user has access to all namespaces. All tenants share the audit log, so the range of
-     * lines that passed verification would reveal how active other tenants are.
+     * Returns empty unless the user has access to all namespaces. All tenants share the checkpoints, so their
+     * number would reveal when other tenants are active.
      */
     @Override
-    public Optional<VerifiedLines> verifiedLines() {
-        return access.canViewAll() ? gateway.verifiedLines() : Optional.empty();
+    public Optional<String> auditHead() {
+        return access.canViewAll() ? gateway.auditHead() : Optional.empty();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.rollcall.bench;
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
+import io.rollcall.server.audit.AuditSource;
 import io.rollcall.server.store.etcd.Etcd.Listener;
 import io.rollcall.server.store.etcd.Etcd.WatchHandle;
 import io.rollcall.server.store.etcd.EtcdClient;
@@ -108,10 +109,10 @@ final class FailoverBenchmark {
     private static Instant lastOpened(Path dataDir) throws IOException, InterruptedException {
         for (long waited = 0; waited < TIMEOUT.toSeconds(); waited++) {
             Thread.sleep(1_000);
-            List<Instant> opened = OPENED.matcher(Files.readString(dataDir.resolve("audit/audit-000001.jsonl")))
-                    .results()
-                    .map(line -> Instant.parse(line.group(1)))
-                    .toList();
+            List<Instant> opened = new ArrayList<>();
+            new AuditSource(dataDir)
+                    .forEach(record ->
+                            OPENED.matcher(record).results().forEach(time -> opened.add(Instant.parse(time.group(1)))));
             if (opened.size() == NAMESPACES.size()) {
                 return Collections.max(opened);
             }

@@ -90,8 +90,8 @@ final class PrefilledStore {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file.toUri());
                 Statement statement = connection.createStatement();
                 PreparedStatement update = connection.prepareStatement("UPDATE namespace SET body = ?, checksum = ?")) {
-            statement.executeUpdate(
-                    "DROP TABLE branch; DROP TABLE audit_head; DROP TABLE audit_lines; PRAGMA user_version = 1");
+            statement.executeUpdate("DROP TABLE branch; DROP TABLE audit_head; DROP TABLE audit_lines;"
+                    + " DROP TABLE audit_record; DROP TABLE audit_chain; PRAGMA user_version = 1");
             ResultSet row = statement.executeQuery("SELECT number, json_remove(body, '$.branches') FROM namespace");
             if (row.next()) {
                 update.setString(1, row.getString(2));

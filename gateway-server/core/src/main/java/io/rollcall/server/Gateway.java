@@ -8,6 +8,7 @@ import io.rollcall.server.api.httpsd.HttpSdPort;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.audit.Audit;
+import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.auth.Auth;
 import io.rollcall.server.auth.trust.CertificateBlocklist;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -49,7 +50,6 @@ import io.rollcall.server.ops.system.OpenFiles;
 import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.Watchdog;
-import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
@@ -66,6 +66,7 @@ import io.rollcall.server.transport.TlsLibrary;
 import io.rollcall.server.watch.Feed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -201,14 +202,20 @@ public final class Gateway implements AutoCloseable {
         serving.checkExitOnOutOfMemory();
         watchdog = new Watchdog(dependencies.watchdogLimit(), serving);
         LostDatabases.requireNone(config, dataDir);
-        Optional<AuditEnd> storedAuditEnd =
-                config.isEmbedded() ? Optional.of(SqliteStore.auditEnd(dataDir)) : Optional.empty();
+        // The embedded store's database also holds the audit log, so the store opens before the log.
+        Optional<SqliteStore> embedded = config.isEmbedded()
+                ? Optional.of(lifecycle.register(SqliteStore.open(dataDir, new SecureRandom())))
+                : Optional.empty();
+        AuditSettings auditSettings = new AuditSettings(
+                config.get(Setting.AUDIT_RETENTION),
+                config.get(Setting.AUDIT_MAX_SIZE),
+                config.get(Setting.AUDIT_STDOUT));
         audit = lifecycle.register(
-                Audit.open(dataDir, config.settings(), clock, ticker::read, Version.current(), alarms, storedAuditEnd));
+                Audit.open(dataDir, embedded, auditSettings, clock, ticker::read, Version.current(), alarms));
         audit.onEvent(consoleChanges::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
         threads = lifecycle.register(new SharedExecutors(watchdog));
-        cluster = lifecycle.register(Cluster.open(config, dataDir, audit, alarms, clock, ticker));
+        cluster = lifecycle.register(Cluster.open(config, dataDir, embedded, audit, alarms, clock, ticker));
 
         // Who may call, and how much
         quotaOverrides = new QuotaOverrides(cluster.consoleStore());
@@ -285,7 +292,7 @@ public final class Gateway implements AutoCloseable {
                 clock,
                 ticker));
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), clock);
-        console = lifecycle.register(new ConsoleServer(config));
+        console = lifecycle.register(new ConsoleServer(config, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(
                 config,

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * that order.
  *
  * <pre>
- *   order of registration:   directory, audit log, store
- *   order of closing:        store, audit log, directory
+ *   order of registration:   directory, store, audit log
+ *   order of closing:        audit log, store, directory
  * </pre>
  *
  * Closes all resources even if some fail. Thread-safe.

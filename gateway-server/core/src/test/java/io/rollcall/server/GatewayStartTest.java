@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.audit.AuditSource;
 import io.rollcall.server.config.ConfigReader;
 import io.rollcall.server.config.GatewayConfig;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -88,17 +90,10 @@ class GatewayStartTest {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .doesNotContain("registry.db-wal", "registry.db-shm");
         }
-        assertThat(dataDir.resolve("audit/audit-000001.jsonl"))
-                .satisfiesAnyOf(none -> assertThat(none).doesNotExist(), existing -> assertThat(lastLine(existing))
-                        .contains("\"gateway-stopped\""));
-    }
-
-    private static String lastLine(Path file) {
-        try {
-            List<String> lines = Files.readAllLines(file);
-            return lines.get(lines.size() - 1);
-        } catch (IOException e) {
-            throw new AssertionError(e);
+        if (Files.exists(dataDir.resolve("audit.head"))) {
+            List<String> records = new ArrayList<>();
+            new AuditSource(dataDir).forEach(records::add);
+            assertThat(records.get(records.size() - 2)).contains("\"gateway-stopped\"");
         }
     }
 

@@ -33,7 +33,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
      */
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
-    /** The refusals that occur before the caller has presented a valid token. Their log lines omit the token ID. */
+    /** The refusals that occur before the caller has presented a valid token. Their records omit the token ID. */
     private static final Set<Refusal> BEFORE_TOKEN = EnumSet.of(
             Refusal.CERTIFICATE_REQUIRED,
             Refusal.TOKEN_MISSING,
@@ -43,6 +43,16 @@ final class AccessAudit implements IdentityListener, RefusalListener {
             Refusal.TOKEN_UNBOUND,
             Refusal.KEYS_UNAVAILABLE,
             Refusal.METHOD_UNKNOWN);
+
+    /**
+     * The handshake failures that are reported only for a certificate that a CA of the claimed namespace has signed.
+     * The namespace's users may see these failures. The namespace in any other refused certificate may be forged.
+     */
+    private static final Set<HandshakeFailure.Reason> SIGNED_CERTIFICATE_REASONS = EnumSet.of(
+            HandshakeFailure.Reason.CERTIFICATE_EXPIRED,
+            HandshakeFailure.Reason.CERTIFICATE_NOT_YET_VALID,
+            HandshakeFailure.Reason.CERTIFICATE_REVOKED,
+            HandshakeFailure.Reason.CERTIFICATE_BLOCKED);
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
@@ -86,9 +96,10 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     private void logAccepted(Kind kind, CallIdentity identity) {
         if (limiter.tryAcquire(kind, identity.namespace(), "ACCEPTED", CONNECTION_BUDGET)) {
-            trail.enqueue(
-                    CallIdentityFields.add(AuditEvent.of(clock.instant(), kind).in(identity.namespace()), identity)
-                            .accepted());
+            trail.enqueue(AuditEvent.of(clock.instant(), kind)
+                    .in(identity.namespace())
+                    .by(identity)
+                    .accepted());
         }
     }
 
@@ -97,7 +108,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         String reason = cause.refusal().name();
         if (limiter.tryAcquire(Kind.DISCONNECTED, identity.namespace(), reason, CONNECTION_BUDGET)) {
             AuditEvent event = AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace());
-            trail.enqueue(withRefusal(CallIdentityFields.add(event, identity), cause));
+            trail.enqueue(withRefusal(event.by(identity), cause));
         }
     }
 
@@ -148,8 +159,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         NamespaceName claimed = presented == null ? null : presented.claimedNamespace();
         if (failure.reason().isCertificateFailure()
                 && limiter.tryAcquire(Kind.CERTIFICATE_REFUSED, claimed, "CERTIFICATE_REFUSED", REFUSAL_BUDGET)) {
-            AuditEvent event =
-                    AuditEvent.of(clock.instant(), Kind.CERTIFICATE_REFUSED).with("from", failure.address());
+            AuditEvent event = AuditEvent.of(clock.instant(), Kind.CERTIFICATE_REFUSED)
+                    .with("from", failure.address())
+                    .showTo(SIGNED_CERTIFICATE_REASONS.contains(failure.reason()) ? claimed : null);
             if (presented != null) {
                 event.with("claimed", presented.claimedId())
                         .with("serial", presented.serial())
@@ -175,7 +187,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         if (limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET)) {
             CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
             AuditEvent event = AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace());
-            trail.enqueue(withRefusal(CallIdentityFields.add(event, identity).with("method", method), refusal));
+            trail.enqueue(withRefusal(event.by(identity).with("method", method), refusal));
         }
     }
 

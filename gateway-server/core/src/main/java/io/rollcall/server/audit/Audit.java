@@ -1,150 +1,205 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.adminui.ConsoleAudit;
-import io.rollcall.adminui.ConsoleReports.EventPage;
-import io.rollcall.adminui.ConsoleReports.RefusalCount;
-import io.rollcall.adminui.ConsoleReports.VerifiedLines;
-import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.api.xds.NackListener;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadListener;
+import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
-import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RosterListener;
+import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.sqlite.Database;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The audit log, which has one line for each change and each security decision. Every line contains the hash of the
- * previous line. Other packages declare listener interfaces for their events, and this class provides the
- * implementations.
+ * The audit log, which has one record for each change and each security decision. The records are rows in SQLite, and
+ * form one hash chain per namespace. Other packages declare listener interfaces for their events, and this class
+ * provides the implementations.
  *
  * <pre>
- *   registry ───────────▶ ChangeAudit ────────┐
- *   console ────────────▶ ConsoleActionAudit ─┼─▶ AuditTrail ──▶ AuditLog (files, hash chain, rotation)
- *   identity, refusals ─▶ AccessAudit ────────┤   (queue)           │ closed files
- *   xDS clients ────────▶ XdsAudit ───────────┤                     ▼
- *   reloaded files ─────▶ ReloadAudit ────────┘                  AuditArchiver (per-namespace archives, retention)
+ *   registry ───────────▶ ChangeAudit ─┐                                          ┌─▶ Events page
+ *   identity, refusals ─▶ AccessAudit ─┤                                          ├─▶ AuditStream
+ *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
+ *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ AuditVerify
+ *   console ───────────────────────────┤                      └─▶ SQLite ──┘
+ *   Checkpoints, AuditRetention ───────┘
  * </pre>
  *
  * <p>While the log cannot be written, the gateway refuses registry changes and console actions. Reads and heartbeats
  * keep working, because they are not logged when they succeed. This class is thread-safe.
  */
 public final class Audit implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Audit.class);
+
+    private static final String DISK = "the audit log's disk";
+    private static final Duration FLUSH_PERIOD = Duration.ofMillis(100);
+    private static final Duration RETENTION_PERIOD = Duration.ofSeconds(1);
+    private static final Duration CHECKPOINT_PERIOD = Duration.ofMinutes(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final AuditRateLimiter limiter;
     private final AuditTrail trail;
-    private final AuditArchiver archiver;
+    private final AuditReader reader;
+    private final Checkpoints checkpoints;
+    private final AuditRetention retention;
     private final ChangeAudit changes;
     private final AccessAudit access;
-    private final ConsoleActionAudit console;
-    private final ReloadAudit reloads;
     private final RosterAudit roster;
-    private final XdsAudit xds;
     private final Clock clock;
+    private final SharedTimer writer = new SharedTimer("audit-writer");
+    private final SharedTimer maintenance = new SharedTimer("audit-maintenance");
 
-    private Audit(AuditTrail trail, AuditArchiver archiver, AuditRateLimiter limiter, Duration retention, Clock clock) {
-        this.trail = trail;
-        this.archiver = archiver;
-        this.changes = new ChangeAudit(trail, limiter, clock);
+    /** The database that this class has opened and must close, or null if the database is the embedded store's. */
+    private final @Nullable Database ownDatabase;
+
+    private @Nullable AuditStream stream;
+
+    /** Opens the database, but writes nothing and starts no thread. */
+    Audit(
+            Path dataDir,
+            @Nullable SqliteStore store,
+            AuditSettings settings,
+            Clock clock,
+            LongSupplier nanos,
+            Alarms alarms)
+            throws IOException {
+        Database database = store == null ? AuditDatabase.open(dataDir) : store.database();
+        String name = store == null ? AuditDatabase.FILE : SqliteStore.FILE;
+        this.ownDatabase = store == null ? database : null;
+        this.limiter = new AuditRateLimiter(clock, nanos);
+        this.trail = new AuditTrail(database, limiter, alarms, clock);
+        this.reader = new AuditReader(database.path());
+        this.checkpoints = new Checkpoints(dataDir, name, trail, reader, alarms, clock);
+        this.retention = new AuditRetention(settings, trail, reader, checkpoints, alarms, clock);
+        this.changes = new ChangeAudit(trail, limiter, clock, store != null);
         this.access = new AccessAudit(trail, limiter, clock);
-        this.console = new ConsoleActionAudit(trail, limiter, clock);
-        this.reloads = new ReloadAudit(trail, clock);
-        this.roster = new RosterAudit(trail, changes, retention, clock);
-        this.xds = new XdsAudit(trail, limiter);
+        this.roster = new RosterAudit(trail, changes, settings.retention(), clock);
         this.clock = clock;
+        if (store != null) {
+            store.commitThrough(changes::commit);
+        }
     }
 
     /**
      * Opens the log in the gateway's data directory and records the startup.
      *
+     * @param store the embedded store, whose database then holds the log; empty with any other store. It must be closed
+     *     after the log.
      * @param clock the wall clock, for timestamps
      * @param nanos the monotonic clock, for rate limits
      * @param version the gateway's version
-     * @param alarms receives an alarm while the log cannot be written
-     * @param storedEnd a copy of the audit log's last lines, as saved in the registry store; empty if the store does
-     *     not keep such a copy
      * @throws IOException if the log cannot be written; the message includes a remedy
      */
     public static Audit open(
             Path dataDir,
-            Settings settings,
+            Optional<SqliteStore> store,
+            AuditSettings settings,
             Clock clock,
             LongSupplier nanos,
             String version,
-            Alarms alarms,
-            Optional<AuditEnd> storedEnd)
+            Alarms alarms)
             throws IOException {
-        Path directory = dataDir.resolve(AuditFiles.DIRECTORY);
-        AuditLog log = AuditLog.open(directory, settings, clock, storedEnd);
-        HeadComparison comparison = new HeadComparison(new AuditFiles(directory), log.head());
-        AuditRateLimiter limiter = new AuditRateLimiter(clock, nanos);
-        AuditTrail trail = new AuditTrail(log, limiter, alarms, clock);
+        Audit audit = new Audit(dataDir, store.orElse(null), settings, clock, nanos, alarms);
         try {
-            trail.record(List.of(AuditEvent.of(clock.instant(), Kind.GATEWAY_STARTED)
-                    .with("version", version)
-                    .with("process", ProcessHandle.current().pid())));
-            compare(trail, comparison, storedEnd.map(AuditEnd::head).orElse(""), clock);
+            if (settings.isStreamed()) {
+                audit.stream = new AuditStream(audit.reader, System.out, dataDir, CLOSE_TIMEOUT);
+            }
+            audit.recordStartup(version);
         } catch (IOException | RuntimeException | Error e) {
-            close(log, e);
+            try {
+                audit.release();
+            } catch (IOException suppressed) {
+                e.addSuppressed(suppressed);
+            }
             throw e;
         }
-        trail.logHead();
-        trail.start();
-        AuditArchiver archiver = new AuditArchiver(directory, settings, trail, alarms, clock, step -> {});
-        archiver.start();
-        return new Audit(trail, archiver, limiter, settings.get(Setting.AUDIT_RETENTION), clock);
+        audit.startThreads();
+        return audit;
     }
 
-    /**
-     * Checks at startup that the audit log still contains the last line whose number and hash were saved in the store.
-     * If that line is missing or has a different hash, logs a {@code chain-broken} event and raises an alarm.
-     */
-    private static void compare(AuditTrail trail, HeadComparison comparison, String storedHead, Clock clock)
-            throws IOException {
-        Optional<String> fault = comparison.compareWith(storedHead);
-        if (fault.isPresent()) {
-            trail.raiseBrokenAlarm(fault.get());
-            trail.markExistingLinesUnverified();
-            trail.record(List.of(AuditEvent.of(clock.instant(), Kind.CHAIN_BROKEN)
-                    .with("store_head", storedHead)
-                    .with("message", fault.get())));
+    void recordStartup(String version) throws IOException {
+        checkpoints.start(AuditEvent.of(clock.instant(), Kind.GATEWAY_STARTED)
+                .with("version", version)
+                .with("process", ProcessHandle.current().pid()));
+    }
+
+    private void startThreads() {
+        repeat(writer, FLUSH_PERIOD, trail::flushIfDue);
+        repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
+        repeat(maintenance, CHECKPOINT_PERIOD, () -> maintain(checkpoints::writeIfChanged));
+        if (stream != null) {
+            stream.start();
         }
     }
 
-    private static void close(AuditLog log, Throwable failure) {
+    private static void repeat(SharedTimer timer, Duration period, Runnable task) {
+        var unused = timer.scheduleWithFixedDelay(
+                () -> ThreadHeartbeat.whileWaitingFor(DISK, task),
+                period.toMillis(),
+                period.toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    private interface Maintenance {
+        void run() throws IOException;
+    }
+
+    private void maintain(Maintenance task) {
         try {
-            log.close();
+            if (trail.isWritable()) {
+                task.run();
+            }
         } catch (IOException e) {
-            failure.addSuppressed(e);
+            log.warn("audit log maintenance failed and will be retried: {}", e.getMessage());
         }
     }
 
-    /**
-     * Returns a snapshot of the end of the log: the last line's number and hash, and any lines not yet forced to disk.
-     * The registry's store saves this snapshot with each commit. Never blocks.
-     */
-    public AuditEnd end() {
-        return trail.end();
+    /** Returns the writer, for events that have no listener here. */
+    public AuditTrail trail() {
+        return trail;
+    }
+
+    /** Returns the rate limiter for the events that are passed to {@link #trail}. */
+    public AuditRateLimiter limiter() {
+        return limiter;
+    }
+
+    public AuditReader reader() {
+        return reader;
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
+    }
+
+    AuditRetention retention() {
+        return retention;
+    }
+
+    /** Returns the head of the latest checkpoint, in the form that {@code audit-verify --head} accepts. */
+    public String head() {
+        return checkpoints.head().toString();
     }
 
     /** Returns the sink that records the registry's changes. */
@@ -177,42 +232,12 @@ public final class Audit implements AutoCloseable {
         access.refused(caller, method, refusal);
     }
 
-    /** Returns the listener that records console sign-ins and actions. */
-    public ConsoleAudit console() {
-        return console;
-    }
-
-    /** Returns the latest matching events from memory, newest first. */
-    public EventPage recent(EventQuery query) {
-        return trail.recent().find(query);
-    }
-
-    /**
-     * Returns the range of lines whose hash chain is known to be intact. The range covers the tail of the log that was
-     * verified at startup, and all lines written since.
-     */
-    public Optional<VerifiedLines> verifiedLines() {
-        return trail.verifiedLines();
-    }
-
     /**
      * Sets a listener to call after each logged event, except for registry changes. The listener receives the event's
      * namespace, if any, and must not block.
      */
     public void onEvent(Consumer<Optional<NamespaceName>> listener) {
-        trail.recent().onEvent(listener);
-    }
-
-    /** Returns the number of refusals per reason since startup, most frequent first. */
-    public List<RefusalCount> refusalCounts() {
-        Stream<RefusalCount> calls = Arrays.stream(Refusal.values())
-                .map(reason -> new RefusalCount(reason.name(), refusals(reason), Remedies.of(reason.name())));
-        Stream<RefusalCount> handshakes = Arrays.stream(HandshakeFailure.Reason.values())
-                .map(reason -> new RefusalCount(reason.name(), handshakeFailures(reason), Remedies.of(reason.name())));
-        return Stream.concat(calls, handshakes)
-                .filter(refused -> refused.count() > 0)
-                .sorted(Comparator.comparing(RefusalCount::count).reversed())
-                .toList();
+        trail.onEvent(listener);
     }
 
     /**
@@ -246,25 +271,59 @@ public final class Audit implements AutoCloseable {
 
     /** Returns the listener that records reloads of configuration files. */
     public ReloadListener reloads() {
-        return reloads;
+        return new ReloadAudit(trail, clock);
     }
 
     /** Returns the listener that records each NACK, which an xDS client sends when it rejects an update. */
     public NackListener xds() {
-        return xds;
+        return new XdsAudit(trail, limiter);
     }
 
     /** Returns the progress signals of the audit threads, which the watchdog uses to detect a hung thread. */
     public List<ThreadHeartbeat> threadHeartbeats() {
-        return List.of(trail.threadHeartbeat(), archiver.threadHeartbeat());
+        return List.of(writer.heartbeat(), maintenance.heartbeat());
     }
 
     /** Records the shutdown and closes the log. */
     @Override
     public void close() throws IOException {
-        archiver.close();
-        changes.finishSummaries();
-        trail.enqueue(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
-        trail.close();
+        if (writer.isShutdown()) {
+            return;
+        }
+        retention.stop();
+        // Do not interrupt the threads, because an interrupt would make a running disk flush fail.
+        writer.shutdown();
+        maintenance.shutdown();
+        try {
+            awaitTermination(writer);
+            awaitTermination(maintenance);
+            trail.flush();
+            changes.finishSummaries();
+            trail.enqueueGuaranteed(limiter.drainAll());
+            trail.record(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
+            checkpoints.writeIfChanged();
+        } finally {
+            release();
+        }
+    }
+
+    private static void awaitTermination(SharedTimer timer) {
+        try {
+            if (!timer.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("{} is still waiting for the disk", timer.heartbeat().name());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Closes the readers before the writer, because only the last connection can merge the write-ahead log. */
+    private void release() throws IOException {
+        try (ownDatabase;
+                reader) {
+            if (stream != null) {
+                stream.close();
+            }
+        }
     }
 }

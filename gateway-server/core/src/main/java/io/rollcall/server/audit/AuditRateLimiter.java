@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * buckets exist only for configured namespaces, for users who have signed in to the console, and for a fixed set of
  * event types and reasons.
  */
-final class AuditRateLimiter {
+public final class AuditRateLimiter {
     private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Map<Key, Limit> limits = new ConcurrentHashMap<>();
@@ -54,8 +54,8 @@ final class AuditRateLimiter {
      * @param perSecond the sustained rate, in events per second
      * @param summaryPeriod the time for which events above the limit are counted in one summary line
      */
-    record Budget(int burst, double perSecond, Duration summaryPeriod) {
-        Budget(int burst, double perSecond) {
+    public record Budget(int burst, double perSecond, Duration summaryPeriod) {
+        public Budget(int burst, double perSecond) {
             this(burst, perSecond, Duration.ofNanos(WINDOW_NANOS));
         }
     }
@@ -79,12 +79,13 @@ final class AuditRateLimiter {
      * @param reason a reason code from a fixed set
      * @param budget the limit, which must be the same in all calls with this event type and reason
      */
-    boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, Budget budget) {
+    public boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, Budget budget) {
         return tryAcquire(kind, namespace, reason, "", budget);
     }
 
     /** Like the method above, but with a separate bucket for the given caller, who must have been authenticated. */
-    boolean tryAcquire(Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
+    public boolean tryAcquire(
+            Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
         long now = nanos.getAsLong();
         Limit limit = limits.computeIfAbsent(
                 new Key(kind, namespace, reason, caller), key -> new Limit(budget, nanos::getAsLong));
@@ -128,7 +129,7 @@ final class AuditRateLimiter {
     }
 
     private AuditEvent summary(Key key, long suppressed) {
-        return AuditEvent.of(clock.instant(), Kind.SUMMED_UP)
+        return AuditEvent.of(clock.instant(), Kind.SUMMARY)
                 .in(key.namespace)
                 .with("caller", key.caller)
                 .with("summarized_event", key.kind.logName())

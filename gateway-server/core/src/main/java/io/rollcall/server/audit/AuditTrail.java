@@ -1,15 +1,17 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.server.audit.AuditReader.ListedRecord;
+import io.rollcall.server.audit.AuditTables.Position;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
-import io.rollcall.server.ops.watchdog.SharedTimer;
-import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
-import io.rollcall.server.registry.AuditEnd;
+import io.rollcall.server.store.sqlite.Database;
+import io.rollcall.server.store.sqlite.Database.Work;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,8 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,170 +34,155 @@ import org.slf4j.LoggerFactory;
  * written or adds it to a queue.
  *
  * <pre>
- *   Events                          Method             Behavior
- *   console actions                 record             returns when the lines are durable, or throws
- *   registry changes                recordWithCommit   returns when the lines are written; the store's commit then
- *                                                      makes them durable together with the change
- *   refusals, connections, tokens   enqueue            never blocks; the queue is written every 100 ms
+ *   Events                            Method               Behavior
+ *   console actions                   record               returns when the record is durable, or throws
+ *   changes in the embedded store     commitWith           commits the records in the transaction of the changes
+ *   changes in any other store        recordUnconfirmed    like record; followed by confirm or retract
+ *   refusals, connections, tokens     enqueue              never blocks; the queue is written by flush
  * </pre>
  *
- * <p>Each write contains up to {@value #MAX_QUEUED_PER_WRITE} queued events, followed by the caller's events. While the
- * log cannot be written, the queue keeps the first {@value #QUEUE_CAPACITY} events, and further events are dropped.
- * When the log becomes writable again, this class writes the queued events and records how many were dropped.
+ * <p>Each transaction contains up to {@value #MAX_QUEUED_PER_WRITE} queued events, followed by the caller's events.
+ * While the log cannot be written, the queue keeps the first {@value #QUEUE_CAPACITY} events, and further events are
+ * dropped. When the log becomes writable again, this class writes the queued events and records how many were dropped.
  *
- * <p>This class is thread-safe. A background thread drains the queue.
+ * <p>This class is thread-safe.
  */
-final class AuditTrail implements AutoCloseable {
+public final class AuditTrail {
     private static final Logger log = LoggerFactory.getLogger(AuditTrail.class);
+
     static final int QUEUE_CAPACITY = 16_384;
-    private static final int MAX_QUEUED_PER_WRITE = 512;
-    static final String DISK = "the audit log's disk";
-    private static final Duration FLUSH_PERIOD = Duration.ofMillis(100);
+    private static final int MAX_QUEUED_PER_WRITE = 256;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
-    /** The maximum delay between writing a line and forcing it to disk. */
-    private static final Duration FORCE_PERIOD = Duration.ofSeconds(1);
 
-    private static final Duration HEAD_PERIOD = Duration.ofMinutes(5);
-
-    private final AuditLog auditLog;
+    private final Database database;
     private final AuditRateLimiter limiter;
     private final Alarms alarms;
     private final Clock clock;
     private final BlockingQueue<AuditEvent> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
+    private final BlockingQueue<AuditEvent> guaranteed = new LinkedBlockingQueue<>();
     private final LongAdder lost = new LongAdder();
-    private final RecentEvents recent = new RecentEvents();
-    private final SharedTimer executor = new SharedTimer("audit-writer");
-    /**
-     * Events that were taken from the queue or passed to {@link #enqueueGuaranteed}, but are not in the log yet. The
-     * next write to the log starts with these events.
-     */
+
+    /** The lock is fair, so that the registry's writer waits for at most one transaction of a long flush. */
+    private final Lock lock = new ReentrantLock(true);
+
+    /** Events that were taken from the queues, but are not in the log yet. The next write starts with these events. */
     private final List<AuditEvent> pending = new ArrayList<>();
 
-    private volatile AuditEnd end;
+    private @Nullable AuditTables tables;
+    private volatile Consumer<Optional<NamespaceName>> listener = namespace -> {};
     private volatile @Nullable Instant failingSince;
-    private @Nullable Instant triedAt;
-    private ChainHead loggedHead = ChainHead.NONE;
+    private volatile Instant failedAt = Instant.EPOCH;
 
-    AuditTrail(AuditLog auditLog, AuditRateLimiter limiter, Alarms alarms, Clock clock) {
-        this.auditLog = auditLog;
-        this.end = auditLog.end();
+    /** The records of changes whose commit has not completed yet. */
+    private volatile IdRange unconfirmed = IdRange.NONE;
+
+    /** The records of the last changes that failed to commit, and whether the table still lists these records. */
+    private volatile IdRange retracted = IdRange.NONE;
+
+    private boolean isRetractedListed;
+
+    AuditTrail(Database database, AuditRateLimiter limiter, Alarms alarms, Clock clock) {
+        this.database = database;
         this.limiter = limiter;
         this.alarms = alarms;
         this.clock = clock;
     }
 
-    /** Returns the progress signal of the writer thread, which the watchdog uses to detect a hang. */
-    ThreadHeartbeat threadHeartbeat() {
-        return executor.heartbeat();
-    }
+    private record IdRange(long first, long last) {
+        static final IdRange NONE = new IdRange(0, -1);
 
-    void start() {
-        long period = FLUSH_PERIOD.toMillis();
-        var unusedFlush = executor.scheduleWithFixedDelay(
-                () -> ThreadHeartbeat.whileWaitingFor(DISK, this::flushAndReport),
-                period,
-                period,
-                TimeUnit.MILLISECONDS);
-        long forcePeriodMillis = FORCE_PERIOD.toMillis();
-        var unusedForce = executor.scheduleWithFixedDelay(
-                () -> ThreadHeartbeat.whileWaitingFor(DISK, this::forceAndReport),
-                forcePeriodMillis,
-                forcePeriodMillis,
-                TimeUnit.MILLISECONDS);
-        long headPeriodMinutes = HEAD_PERIOD.toMinutes();
-        var unusedHead = executor.scheduleWithFixedDelay(
-                () -> ThreadHeartbeat.whileWaitingFor(DISK, this::logHead),
-                headPeriodMinutes,
-                headPeriodMinutes,
-                TimeUnit.MINUTES);
+        boolean contains(long id) {
+            return first <= id && id <= last;
+        }
     }
 
     /**
-     * Queues an event without blocking. If the queue is full, the event is dropped, and a later line reports the number
-     * of dropped events.
+     * Queues an event without blocking. If the queue is full, the event is dropped, and a later record reports the
+     * number of dropped events.
      */
-    void enqueue(AuditEvent event) {
+    public void enqueue(AuditEvent event) {
         if (!queue.offer(event)) {
             lost.increment();
         }
     }
 
-    /**
-     * Returns the number of audit events that were dropped because the queue was full. The count is reset after it has
-     * been written to the audit log.
-     */
-    long lost() {
-        return lost.sum();
-    }
-
-    /** Returns the latest events, for the console. */
-    RecentEvents recent() {
-        return recent;
-    }
-
-    /**
-     * Returns the number and hash of the log's last line, and the lines that have not been forced to disk. Never
-     * blocks.
-     */
-    AuditEnd end() {
-        return end;
-    }
-
-    /** Returns the range of lines with a verified hash chain, or empty if there are none yet. Never blocks. */
-    Optional<VerifiedLines> verifiedLines() {
-        long from = auditLog.verifiedFrom();
-        return ChainHead.parse(end.head())
-                .filter(head -> head.seq() >= from)
-                .map(head -> new VerifiedLines(from, head.seq(), head.toString()));
-    }
-
-    /**
-     * Excludes all lines written so far from {@link #verifiedLines}. Called if the audit log is inconsistent with the
-     * last line number and hash saved in the registry's store.
-     */
-    synchronized void markExistingLinesUnverified() {
-        auditLog.markExistingLinesUnverified();
-    }
-
-    /** Returns the number of the current file. All earlier files are closed. Never blocks. */
-    long activeFile() {
-        return auditLog.fileNumber();
-    }
-
-    /** Returns whether the last write succeeded. Never blocks. */
-    boolean isWritable() {
-        return failingSince == null;
-    }
-
-    /**
-     * Writes the given events to the log, after previously queued events, and blocks until they are durable.
-     *
-     * @return the number and hash of the last line written
-     * @throws IOException if the events cannot be written, in which case they are not in the log and are not retried
-     */
-    synchronized ChainHead record(List<AuditEvent> events) throws IOException {
-        write(events, auditLog::append);
-        return auditLog.head();
-    }
-
-    /**
-     * Like {@link #record}, but does not wait for the lines to be forced to disk. The store's next commit includes a
-     * copy of the lines, which makes them durable (see {@link #end}). If the store does not keep such a copy, the lines
-     * are forced before this method returns.
-     */
-    synchronized ChainHead recordWithCommit(List<AuditEvent> events) throws IOException {
-        // After a write failure, force the lines to disk to confirm that the disk works again.
-        write(events, failingSince == null ? auditLog::write : auditLog::append);
-        return auditLog.head();
-    }
-
     /** Like {@link #enqueue}, but the events are never dropped and are written before all later events. */
     void enqueueGuaranteed(List<AuditEvent> events) {
-        ThreadHeartbeat.whileWaitingFor(DISK, () -> add(events));
+        guaranteed.addAll(events);
     }
 
-    private synchronized void add(List<AuditEvent> events) {
-        pending.addAll(events);
+    /**
+     * Writes an event after previously queued events, and blocks until it is durable.
+     *
+     * @throws IOException if the event cannot be written, in which case it is not retried
+     */
+    public void record(AuditEvent event) throws IOException {
+        write(List.of(event), database::commit);
+    }
+
+    /** Commits the events and the registry's changes in one transaction, or commits neither. */
+    void commitWith(List<AuditEvent> events, Work changes) throws IOException {
+        write(events, records -> database.commit(both(changes, records)));
+    }
+
+    /**
+     * Like {@link #record}, for changes that another store will commit afterward. The records are {@linkplain
+     * #isUncommitted uncommitted} until {@link #confirm} is called.
+     */
+    List<Position> recordUnconfirmed(List<AuditEvent> events) throws IOException {
+        if (events.isEmpty() && isWritable()) {
+            return List.of();
+        }
+        lock.lock();
+        try {
+            // Set the range inside the transaction, before any reader can see the records.
+            return write(
+                    events,
+                    records -> database.commit(both(records, connection -> {
+                        long last = tables(connection).lastId();
+                        unconfirmed = new IdRange(last - events.size() + 1, last);
+                    })));
+        } catch (IOException | RuntimeException e) {
+            unconfirmed = IdRange.NONE; // other records will get these IDs
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Reports that the changes of the last {@link #recordUnconfirmed} call were committed. */
+    void confirm() {
+        unconfirmed = IdRange.NONE;
+    }
+
+    /** Reports that the changes of the last {@link #recordUnconfirmed} call failed to commit. */
+    void retract(List<AuditEvent> corrections) {
+        lock.lock();
+        try {
+            retracted = unconfirmed;
+            isRetractedListed = true;
+            unconfirmed = IdRange.NONE;
+            enqueueGuaranteed(corrections);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether a listed record describes a change that has not been committed, and must stay hidden (D2). */
+    public boolean isUncommitted(ListedRecord record) {
+        return unconfirmed.contains(record.id()) || retracted.contains(record.id());
+    }
+
+    /** Writes a checkpoint with the heads of all chains, and returns when it is durable. */
+    Position checkpoint() throws IOException {
+        AuditEvent checkpoint = AuditEvent.of(clock.instant(), Kind.CHECKPOINT).inChain(Chain.CHECKPOINTS);
+        return write(List.of(checkpoint), database::commit).get(0);
+    }
+
+    /** Deletes the oldest records of a chain, in the same transaction as the record of that deletion. */
+    void delete(AuditEvent deletion, long lastSeq, long bytes) throws IOException {
+        Work delete = connection -> tables(connection).delete(deletion.chain(), lastSeq, bytes);
+        write(List.of(deletion), records -> database.commitWithoutSync(both(delete, records)));
     }
 
     /**
@@ -200,91 +190,113 @@ final class AuditTrail implements AutoCloseable {
      *
      * @throws IOException if the log still cannot be written; the message includes a remedy
      */
-    synchronized void probe() throws IOException {
-        if (failingSince != null) {
-            write(List.of(), auditLog::append);
+    void probe() throws IOException {
+        if (!isWritable()) {
+            write(List.of(), database::commit);
         }
     }
 
-    /** Writes the next batch of queued events. */
-    synchronized void flush() throws IOException {
-        drainQueue();
-        if (failingSince == null) {
-            // Collect the rate limiter's summaries only while the log is writable. During a write failure, the
-            // summaries stay in the limiter, which keeps adding suppressed events to their counts.
-            pending.addAll(limiter.drainDue());
-        }
-        if (!pending.isEmpty() || lost.sum() > 0) {
-            write(List.of(), auditLog::append);
-        }
-    }
-
-    /** Forces all written lines to disk. */
-    synchronized void force() throws IOException {
-        if (failingSince == null) {
-            attempt(auditLog::force);
-        } else if (isRetryDue()) {
-            probe(); // check now whether the log is writable again, because an idle gateway may not write for a while
+    /** Writes the queued events. Waits for the disk without holding the lock, so changes are not delayed. */
+    void flush() throws IOException {
+        probe();
+        boolean hasWritten = writeQueued();
+        // Collect the rate limiter's summaries only while the log is writable. During a write failure, the summaries
+        // stay in the limiter, which keeps adding suppressed events to their counts.
+        enqueueGuaranteed(limiter.drainDue());
+        hasWritten |= writeQueued();
+        try {
+            if (hasWritten) {
+                database.sync();
+            }
+        } catch (IOException e) {
+            failed(e);
+            throw e;
         }
     }
 
-    /**
-     * The method used to write events: either {@link AuditLog#append}, which always forces the lines to disk, or
-     * {@link AuditLog#write}, which may force them later.
-     */
-    private interface WriteMethod {
-        void write(List<AuditEvent> events) throws IOException;
+    /** Writes the events that are queued now, and returns whether there were any. */
+    private boolean writeQueued() throws IOException {
+        if (queue.isEmpty() && guaranteed.isEmpty() && lost() == 0) {
+            return false;
+        }
+        for (int batch = queue.size() / MAX_QUEUED_PER_WRITE; batch >= 0; batch--) {
+            write(List.of(), database::commitWithoutSync);
+        }
+        return true;
     }
 
-    private interface Attempt {
-        void run() throws IOException;
+    /** Like {@link #flush}, but does not throw, and retries a failed write only after a pause. */
+    void flushIfDue() {
+        try {
+            if (isWritable()
+                    || Duration.between(failedAt, clock.instant()).abs().compareTo(RETRY_INTERVAL) >= 0) {
+                flush();
+            }
+        } catch (IOException e) {
+            log.debug("the audit log still cannot be written", e); // failed() already logged an error
+        }
     }
 
-    private void write(List<AuditEvent> events, WriteMethod method) throws IOException {
-        drainQueue();
+    /** Writes the pending events and then the given events, and returns the positions of the given events. */
+    private List<Position> write(List<AuditEvent> events, Database.Committer committer) throws IOException {
+        lock.lock();
+        try {
+            guaranteed.drainTo(pending);
+            queue.drainTo(pending, MAX_QUEUED_PER_WRITE - pending.size());
+            long dropped = lost();
+            List<AuditEvent> batch = batch(dropped, events);
+            List<Position> positions = new ArrayList<>();
+            committer.commit(connection -> {
+                if (isRetractedListed) {
+                    tables(connection).unlist(retracted.first(), retracted.last());
+                }
+                positions.addAll(tables(connection).append(batch));
+            });
+            isRetractedListed = false;
+            pending.clear();
+            lost.add(-dropped);
+            succeeded(batch);
+            return positions.subList(batch.size() - events.size(), batch.size());
+        } catch (IOException | RuntimeException e) {
+            failed(e);
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<AuditEvent> batch(long dropped, List<AuditEvent> events) {
         List<AuditEvent> batch = new ArrayList<>();
         Instant since = failingSince;
         if (since != null) {
             batch.add(AuditEvent.of(clock.instant(), Kind.RESUMED).with("failed_since", since.toString()));
         }
         batch.addAll(pending);
-        long missing = lost.sum();
-        if (missing > 0) {
-            batch.add(AuditEvent.of(clock.instant(), Kind.LOST).with("events", missing));
+        if (dropped > 0) {
+            batch.add(AuditEvent.of(clock.instant(), Kind.DROPPED).with("events", dropped));
         }
         batch.addAll(events);
-        if (batch.isEmpty()) {
-            return;
-        }
-        attempt(() -> method.write(batch));
-        recent.written(batch, auditLog.head().seq());
-        pending.clear();
-        lost.add(-missing);
-        succeeded();
+        return batch;
     }
 
-    private void attempt(Attempt attempt) throws IOException {
-        try {
-            triedAt = clock.instant();
-            attempt.run();
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            failed(e);
-            throw e;
-        }
-        end = auditLog.end();
-        auditLog.lastCorruption().ifPresent(this::raiseBrokenAlarm);
+    private static Work both(Work first, Work second) {
+        return connection -> {
+            first.run(connection);
+            second.run(connection);
+        };
     }
 
-    private void drainQueue() {
-        if (pending.size() < MAX_QUEUED_PER_WRITE) {
-            queue.drainTo(pending, MAX_QUEUED_PER_WRITE - pending.size());
+    private AuditTables tables(Connection connection) throws SQLException {
+        if (tables == null || !tables.uses(connection)) {
+            tables = new AuditTables(connection);
         }
+        return tables;
     }
 
-    private void failed(Throwable e) {
+    private synchronized void failed(Exception e) {
+        failedAt = clock.instant();
         if (failingSince == null) {
-            failingSince = clock.instant();
+            failingSince = failedAt;
             log.error("the audit log cannot be written", e);
             alarms.raise(
                     Subject.of(AlarmType.AUDIT_LOG),
@@ -294,86 +306,32 @@ final class AuditTrail implements AutoCloseable {
         }
     }
 
-    private void succeeded() {
+    private synchronized void succeeded(List<AuditEvent> written) {
         Instant since = failingSince;
         if (since != null) {
             failingSince = null;
             alarms.clear(Subject.of(AlarmType.AUDIT_LOG));
             log.info("the audit log is writable again after {}", Duration.between(since, clock.instant()));
         }
-    }
-
-    /**
-     * Raises the alarm for a modified or corrupted log. The alarm stays active until the gateway restarts, because the
-     * missing lines cannot be recovered.
-     */
-    void raiseBrokenAlarm(String problem) {
-        alarms.raise(
-                Subject.of(AlarmType.AUDIT_BROKEN),
-                "the audit log was modified or corrupted: " + problem,
-                "missing lines cannot be recovered; audit logging continues, and the corruption is recorded in the log",
-                "run scripts/audit-verify to find the first invalid line, and find out what modified the log (for example,"
-                        + " a log rotation tool); then restart the gateway to clear this alarm");
-    }
-
-    private void flushAndReport() {
-        try {
-            if (isRetryDue()) {
-                flush();
+        for (AuditEvent event : written) {
+            if (!event.hasKind(Kind.CHANGE) && !event.hasKind(Kind.CHECKPOINT)) {
+                listener.accept(event.visibleTo());
             }
-        } catch (IOException e) {
-            log.debug("the audit log still cannot be written", e); // failed() already logged an error
         }
     }
 
-    private void forceAndReport() {
-        try {
-            force();
-        } catch (IOException e) {
-            log.debug("the audit log cannot be synced to disk", e); // failed() already logged an error
-        }
+    /** See {@link Audit#onEvent}. */
+    void onEvent(Consumer<Optional<NamespaceName>> newListener) {
+        listener = newListener;
     }
 
-    private synchronized boolean isRetryDue() {
-        Instant last = triedAt;
-        return failingSince == null
-                || last == null
-                || Duration.between(last, clock.instant()).abs().compareTo(RETRY_INTERVAL) >= 0;
+    /** See {@link Audit#lost}. */
+    long lost() {
+        return lost.sum();
     }
 
-    /**
-     * Writes the number and hash of the last durable audit line to the gateway's application log. If the application
-     * log is shipped to another machine, these values can later prove that the audit log was not truncated or
-     * rewritten.
-     */
-    synchronized void logHead() {
-        ChainHead head = auditLog.forcedHead();
-        if (!head.equals(loggedHead)) {
-            loggedHead = head;
-            log.info(
-                    "audit log: head {} (last line's number and hash;"
-                            + " pass this value to audit-verify --head to detect truncation)",
-                    head);
-        }
-    }
-
-    /** Writes all queued events and closes the log. */
-    @Override
-    public void close() throws IOException {
-        // Do not use shutdownNow(): interrupting the writer thread would close the file channel in the middle of a
-        // line.
-        executor.shutdown();
-        try {
-            while (!queue.isEmpty()) {
-                flush();
-            }
-            enqueueGuaranteed(limiter.drainAll());
-            flush();
-        } finally {
-            synchronized (this) {
-                auditLog.close();
-            }
-            logHead();
-        }
+    /** Returns whether the last write succeeded. Never blocks. */
+    boolean isWritable() {
+        return failingSince == null;
     }
 }

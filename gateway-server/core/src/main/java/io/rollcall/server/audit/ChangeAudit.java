@@ -1,6 +1,7 @@
 package io.rollcall.server.audit;
 
 import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.server.audit.AuditTables.Position;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.CommandOutcome;
@@ -8,6 +9,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.store.sqlite.Database.Work;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -20,18 +22,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records the registry's changes in the audit log. The audit line for a change is written before the change is
- * committed. The store's commit then makes both the line and the change durable:
+ * Records the registry's changes in the audit log. The embedded store commits a change and its record in one
+ * transaction. With any other store, the record is durable before the change is committed:
  *
  * <pre>
- *   success: decide the change ──▶ write its line ──▶ commit the change and the line ──▶ reply
- *   failure: decide the change ──▶ write its line ──▶ the commit fails ──▶ write a "not-committed" line
+ *   success: decide the change ──▶ write its record ──▶ commit the change ──▶ reply
+ *   failure: decide the change ──▶ write its record ──▶ the commit fails ──▶ write a "not-committed" record
  * </pre>
  *
- * <p>A {@code not-committed} line identifies the earlier lines whose changes had no effect.
- *
  * <p>If the gateway crashes between the write and the commit, the log contains a change that never took effect. Readers
- * can recognize such a change by its revision. The next startup writes a {@code namespace-opened} line with the last
+ * can recognize such a change by its revision. The next owner writes a {@code namespace-opened} record with the last
  * committed revision, and the uncommitted change has a higher one.
  *
  * <p>Changes are reported to this class on the registry's writer thread. The opening or closing of a namespace is
@@ -40,17 +40,22 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ChangeAudit implements AuditSink, RegistryListener {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
-    /**
-     * The maximum number of changes in one log line. A command that makes more changes is split across several lines.
-     */
-    private static final int MAX_CHANGES_PER_LINE = 50;
+    /** The maximum number of changes in one record. A command that makes more changes has several records. */
+    private static final int MAX_CHANGES_PER_RECORD = 50;
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
     private final Clock clock;
-    private Map<NamespaceName, LineRange> uncommitted = Map.of();
+    private final boolean isInStoreTransaction;
+
+    /** The records that the embedded store's next commit will include. */
+    private List<AuditEvent> staged = List.of();
+
+    /** The records of the commit that is in progress in another store, by namespace. */
+    private final Map<String, SeqRange> uncommitted = new LinkedHashMap<>();
+
     /**
-     * The repeated node registrations that are part of the current commit but have no log line of their own. If the
+     * The repeated node registrations that are part of the current commit but have no record of their own. If the
      * commit succeeds, they are passed to {@link RegistrationSummarizer}, which logs them later as a summary.
      */
     private final Map<NamespaceName, List<CommandOutcome>> summarized = new ConcurrentHashMap<>();
@@ -59,18 +64,16 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     /** The id of the registry, or an empty string if no other gateway can share the registry. */
     private volatile String sharedRegistry = "";
 
-    ChangeAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock) {
+    /** @param isInStoreTransaction whether the store commits its changes through {@link #commit} */
+    ChangeAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock, boolean isInStoreTransaction) {
+        this.isInStoreTransaction = isInStoreTransaction;
         this.trail = trail;
         this.limiter = limiter;
         this.clock = clock;
     }
 
-    /** The numbers of the first and last audit log lines written for one namespace in the current commit. */
-    private record LineRange(long first, long last) {
-        LineRange with(LineRange next) {
-            return new LineRange(first, next.last);
-        }
-    }
+    /** The numbers of the first and last records that one commit has added to a namespace's chain. */
+    private record SeqRange(long first, long last) {}
 
     /** Starts to record the details that {@link CrossLogVerifier} needs. Call this method before any promotion. */
     void shareRegistry(String registryId) {
@@ -99,9 +102,10 @@ final class ChangeAudit implements AuditSink, RegistryListener {
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-        // recordIntent() already wrote the log lines. Now show the changes in the console, and pass the registrations
-        // that were not logged individually to the summarizer.
-        trail.recent().committed(namespace);
+        if (uncommitted.containsKey(namespace.value())) {
+            uncommitted.clear();
+            trail.confirm();
+        }
         List<CommandOutcome> outcomes = summarized.remove(namespace);
         if (outcomes != null) { // null if, for example, another gateway made the commit
             outcomes.forEach(limiter.registrations()::add);
@@ -111,49 +115,60 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     @Override
     public void recordIntent(List<CommandOutcome> outcomes) throws IOException {
         List<AuditEvent> events = new ArrayList<>();
-        Map<NamespaceName, LineRange> byNamespace = new LinkedHashMap<>();
-        Map<NamespaceName, List<CommandOutcome>> withoutLine = new HashMap<>();
+        Map<NamespaceName, List<CommandOutcome>> withoutRecord = new HashMap<>();
         summarizeUnresolved();
+        uncommitted.clear();
         for (CommandOutcome outcome : outcomes) {
             if (outcome.isAggregated() && !limiter.registrations().needsOwnLine(outcome)) {
                 announceSummaries(outcome.namespace());
-                withoutLine
+                withoutRecord
                         .computeIfAbsent(outcome.namespace(), first -> new ArrayList<>())
                         .add(outcome);
-                continue;
+            } else {
+                addEvents(outcome, events);
             }
-            int before = events.size();
-            addLines(outcome, events);
-            // Record which indexes of the events list belong to this namespace. After the events have been written, the
-            // indexes are converted to log line numbers.
-            byNamespace.merge(outcome.namespace(), new LineRange(before, events.size() - 1), LineRange::with);
         }
-        long first = trail.recordWithCommit(events).seq() - events.size() + 1;
-        byNamespace.replaceAll((namespace, lines) -> new LineRange(first + lines.first, first + lines.last));
-        uncommitted = byNamespace;
-        summarized.putAll(withoutLine);
+        if (isInStoreTransaction) {
+            staged = events;
+        } else {
+            List<Position> positions = trail.recordUnconfirmed(events);
+            for (int i = 0; i < events.size(); i++) {
+                long seq = positions.get(i).head().seq();
+                uncommitted.merge(
+                        events.get(i).chain(), new SeqRange(seq, seq), (range, next) -> new SeqRange(range.first, seq));
+            }
+        }
+        summarized.putAll(withoutRecord);
     }
 
     /** Records, before the commit, that the namespace's revisions are no longer all recorded in advance. */
-    private void announceSummaries(NamespaceName namespace) {
-        if (!sharedRegistry.isEmpty() && summarizing.add(namespace)) {
-            trail.enqueueGuaranteed(
-                    List.of(AuditEvent.of(clock.instant(), Kind.SUMMARIZING).in(namespace)));
+    private void announceSummaries(NamespaceName namespace) throws IOException {
+        if (!sharedRegistry.isEmpty() && !summarizing.contains(namespace)) {
+            trail.record(AuditEvent.of(clock.instant(), Kind.SUMMARIZING).in(namespace));
+            summarizing.add(namespace);
         }
     }
 
-    private void addLines(CommandOutcome outcome, List<AuditEvent> events) {
+    /** Commits the embedded store's changes together with the records from the last {@link #recordIntent} call. */
+    void commit(Work changes) throws IOException {
+        List<AuditEvent> events = staged;
+        staged = List.of();
+        trail.commitWith(events, changes);
+    }
+
+    private void addEvents(CommandOutcome outcome, List<AuditEvent> events) {
         List<LogEntry> entries = outcome.entries();
-        for (int from = 0; from < entries.size(); from += MAX_CHANGES_PER_LINE) {
-            List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + MAX_CHANGES_PER_LINE));
-            events.add(line(Kind.CHANGE, outcome)
+        for (int from = 0; from < entries.size(); from += MAX_CHANGES_PER_RECORD) {
+            List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + MAX_CHANGES_PER_RECORD));
+            events.add(event(Kind.CHANGE, outcome)
                     .with("changes", part.stream().map(ChangeFields::of).toList()));
         }
     }
 
-    private AuditEvent line(Kind kind, CommandOutcome outcome) {
-        AuditEvent event = CallIdentityFields.add(
-                        AuditEvent.of(clock.instant(), kind).in(outcome.namespace()), outcome.identity())
+    private AuditEvent event(Kind kind, CommandOutcome outcome) {
+        AuditEvent event = AuditEvent.of(clock.instant(), kind)
+                .in(outcome.namespace())
+                .by(outcome.identity())
                 .with("method", outcome.name());
         outcome.rejection()
                 .ifPresentOrElse(
@@ -163,15 +178,17 @@ final class ChangeAudit implements AuditSink, RegistryListener {
 
     @Override
     public void retract() {
-        trail.recent().retracted();
         List<AuditEvent> events = new ArrayList<>();
-        uncommitted.forEach((namespace, lines) -> events.add(AuditEvent.of(clock.instant(), Kind.NOT_COMMITTED)
-                .in(namespace)
-                .with("first_line", lines.first)
-                .with("last_line", lines.last)));
-        uncommitted = Map.of();
+        uncommitted.forEach((namespace, range) -> events.add(AuditEvent.of(clock.instant(), Kind.NOT_COMMITTED)
+                .in(new NamespaceName(namespace))
+                .with("first_seq", range.first)
+                .with("last_seq", range.last)));
+        if (!events.isEmpty()) {
+            trail.retract(events);
+        }
+        staged = List.of();
+        uncommitted.clear();
         summarized.clear();
-        trail.enqueueGuaranteed(events);
     }
 
     /**
@@ -191,7 +208,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     @Override
     public void recordRefusal(CommandOutcome outcome) {
         if (limiter.tryAcquire(Kind.REFUSAL, outcome.namespace(), "REQUEST_REJECTED", REFUSAL_BUDGET)) {
-            trail.enqueue(line(Kind.REFUSAL, outcome));
+            trail.enqueue(event(Kind.REFUSAL, outcome));
         }
     }
 

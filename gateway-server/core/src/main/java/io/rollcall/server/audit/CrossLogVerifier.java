@@ -151,13 +151,13 @@ final class CrossLogVerifier {
             namespace.lastChanged = claim;
         } else if (kind == Kind.NOT_COMMITTED && namespace.lastChanged != null) {
             NavigableMap<Long, Long> records = namespace.lastChanged.records;
-            Range<Long> retracted = range(record, "first_line", "last_line");
+            Range<Long> retracted = range(record, "first_seq", "last_seq");
             while (!records.isEmpty() && retracted.contains(records.lastEntry().getValue())) {
                 records.pollLastEntry();
             }
         } else if (kind == Kind.SUMMARIZING && claim.summarizedAfter == null) {
             claim.summarizedAfter = claim.lastRevision();
-        } else if (kind == Kind.SUMMED_UP && record.has("first_revision")) {
+        } else if (kind == Kind.SUMMARY && record.has("first_revision")) {
             namespace.summarized.add(range(record, "first_revision", "last_revision"));
         }
     }

@@ -126,7 +126,7 @@ final class RegistrationSummarizer {
     }
 
     private AuditEvent summary(Key key, Window window) {
-        return AuditEvent.of(clock.instant(), Kind.SUMMED_UP)
+        return AuditEvent.of(clock.instant(), Kind.SUMMARY)
                 .in(key.namespace)
                 .with("caller", window.caller)
                 .with("summarized_event", Kind.CHANGE.logName())

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 
 /**
  * Records which gateway writes this log, and which other gateways share its registry. {@link MissingLogDetector} reads
@@ -30,9 +29,9 @@ final class RosterAudit implements RosterListener {
     public void joined(String gateway, String registryId) throws IOException {
         self = gateway;
         changes.shareRegistry(registryId);
-        trail.record(List.of(AuditEvent.of(clock.instant(), Kind.CLUSTER_JOINED)
+        trail.record(AuditEvent.of(clock.instant(), Kind.CLUSTER_JOINED)
                 .with("gateway", gateway)
-                .with("registry", registryId)));
+                .with("registry", registryId));
     }
 
     @Override

@@ -19,8 +19,9 @@ final class XdsAudit implements NackListener {
     @Override
     public void rejected(Nack nack) {
         if (limiter.tryAcquire(Kind.NACK, nack.client().namespace(), nack.resourceType(), NACK_BUDGET)) {
-            trail.enqueue(CallIdentityFields.add(
-                            AuditEvent.of(nack.at(), Kind.NACK).in(nack.client().namespace()), nack.client())
+            trail.enqueue(AuditEvent.of(nack.at(), Kind.NACK)
+                    .in(nack.client().namespace())
+                    .by(nack.client())
                     .with("resources", nack.resourceType())
                     .with("message", nack.message()));
         }

@@ -1,4 +1,4 @@
-/** The hash-chained audit log of security decisions and changes. */
+/** The audit log of security decisions and changes: hash chains in SQLite, with their retention and verification. */
 @NullMarked
 package io.rollcall.server.audit;
 

@@ -13,6 +13,9 @@ import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -31,14 +34,24 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * Opens the configured stores.
      *
      * @param dataDir the data directory, which the caller has locked
+     * @param embedded the embedded store, if it is configured. The caller closes it, because the audit log shares it.
      * @throws IOException if a store cannot be used, in which case nothing is left open
      */
-    static Cluster open(GatewayConfig config, Path dataDir, Audit audit, Alarms alarms, Clock clock, Ticker ticker)
+    static Cluster open(
+            GatewayConfig config,
+            Path dataDir,
+            Optional<SqliteStore> embedded,
+            Audit audit,
+            Alarms alarms,
+            Clock clock,
+            Ticker ticker)
             throws IOException {
         SecureRandom random = new SecureRandom();
         return config.isShared()
                 ? EtcdCluster.open(config, dataDir, audit, alarms, random, clock, ticker)
-                : StandaloneCluster.open(config, dataDir, audit, random);
+                : new StandaloneCluster(
+                        embedded.isPresent() ? embedded.get() : new InMemoryStore(random),
+                        SqliteConsoleStore.open(dataDir));
     }
 
     /**

@@ -9,30 +9,12 @@ import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.store.sqlite.SqliteConsoleStore;
-import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /** A single gateway, which owns every namespace and keeps its state in its data directory or in memory. */
 record StandaloneCluster(RegistryStore registryStore, SqliteConsoleStore consoleStore) implements Cluster {
-    static StandaloneCluster open(GatewayConfig config, Path dataDir, Audit audit, SecureRandom random)
-            throws IOException {
-        SqliteConsoleStore consoleStore = SqliteConsoleStore.open(dataDir);
-        try {
-            return new StandaloneCluster(
-                    config.isDurable() ? SqliteStore.open(dataDir, random, audit::end) : new InMemoryStore(random),
-                    consoleStore);
-        } catch (IOException | RuntimeException e) {
-            try (consoleStore) {
-                throw e;
-            }
-        }
-    }
-
     @Override
     public void join(Registry registry) {}
 
@@ -68,8 +50,6 @@ record StandaloneCluster(RegistryStore registryStore, SqliteConsoleStore console
 
     @Override
     public void close() throws IOException {
-        try (consoleStore) {
-            registryStore.close();
-        }
+        consoleStore.close();
     }
 }

@@ -20,13 +20,6 @@ import org.jspecify.annotations.Nullable;
  * by a single thread.
  */
 public final class ConfigReader {
-    /**
-     * The minimum ratio of audit-max-size to audit-file-size. Archiving a full audit file needs extra space, because
-     * its lines are briefly on disk twice: in the original file and in the per-namespace archives. Meanwhile, the next
-     * audit file is already being written.
-     */
-    private static final int MIN_AUDIT_FILES = 4;
-
     private static final String NAMESPACES = "namespaces";
     private static final String QUOTAS = "quotas";
 
@@ -77,12 +70,6 @@ public final class ConfigReader {
 
     /** Checks the rules that a single setting's parser does not enforce, such as constraints between two settings. */
     private void checkConstraints() {
-        checkIfParsed(Setting.AUDIT_FILE_SIZE, Setting.AUDIT_MAX_SIZE, (fileSize, maxSize) -> {
-            if (maxSize < MIN_AUDIT_FILES * fileSize) {
-                problems.add("audit-max-size: " + maxSize + " bytes (expected: at least " + MIN_AUDIT_FILES
-                        + " times audit-file-size, which is " + fileSize + " bytes)");
-            }
-        });
         checkIfParsed(Setting.RESET_WINDOW, Setting.RESET_WINDOW, (window, same) -> {
             if (!window.equals(window.truncatedTo(ChronoUnit.SECONDS))) {
                 problems.add("reset-window: " + Durations.format(window) + " (expected: whole seconds)");

@@ -18,6 +18,7 @@ final class NearestName {
     static String hint(String input, Collection<String> names) {
         return RenamedSettings.replacement(input, names)
                 .map(name -> "; it was renamed to '" + name + "'")
+                .or(() -> RenamedSettings.removal(input))
                 .or(() -> find(input, names).map(name -> "; did you mean '" + name + "'?"))
                 .orElse("");
     }

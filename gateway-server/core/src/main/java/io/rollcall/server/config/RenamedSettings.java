@@ -23,7 +23,16 @@ public final class RenamedSettings {
             Map.entry("quota-reads", "quota-read-rate"),
             Map.entry("quota-unread", "quota-buffered-bytes"));
 
+    private static final Map<String, String> REASON_BY_REMOVED =
+            Map.of("audit-file-size", "the audit log is now stored in SQLite; audit-max-size limits its size");
+
     private RenamedSettings() {}
+
+    /** Returns a message suffix that explains why a key or option was removed, or empty if it never existed. */
+    static Optional<String> removal(String input) {
+        return Optional.ofNullable(REASON_BY_REMOVED.get(input.replaceFirst("^--", "")))
+                .map(reason -> "; it was removed, because " + reason);
+    }
 
     /**
      * Returns the name that a setting had before it was renamed. Returns {@code current} if the setting was never

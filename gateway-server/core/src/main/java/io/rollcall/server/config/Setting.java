@@ -195,23 +195,20 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> PEER_CRL = optionalPath(
             "peer-crl", "Path to the PEM or DER file with the certificate revocation lists of the CAs in peer-ca.");
 
-    public static final Setting<Long> AUDIT_FILE_SIZE = size(
-            "audit-file-size",
-            ReloadMode.AT_START,
-            "64MiB",
-            "4KiB",
-            "4GiB",
-            "Size at which an audit log file is rotated.");
-    public static final Setting<Duration> AUDIT_RETENTION = duration(
-            "audit-retention", ReloadMode.AT_START, "30d", "1m", "3660d", "How long to retain audit log entries.");
+    public static final Setting<Duration> AUDIT_RETENTION =
+            duration("audit-retention", ReloadMode.AT_START, "30d", "1m", "3660d", "How long to retain audit records.");
     public static final Setting<Long> AUDIT_MAX_SIZE = size(
             "audit-max-size",
             ReloadMode.AT_START,
             "2GiB",
             "16KiB",
             "4096GiB",
-            "Maximum disk space for the audit log. When space runs out, the oldest entries of the namespace that"
-                    + " uses the most space are deleted first. Must be at least four times audit-file-size.");
+            "Maximum disk space for the audit log. When space runs out, the oldest records of the namespace that"
+                    + " uses the most space are deleted first.");
+    public static final Setting<Boolean> AUDIT_STDOUT = flag(
+            "audit-stdout",
+            ReloadMode.AT_START,
+            "Also write each audit record to standard output as a line of JSON, for log collectors.");
     public static final Setting<Long> HISTORY_MEMORY = size(
             "history-memory",
             ReloadMode.AT_START,

@@ -61,7 +61,7 @@ enum SettingGroup {
             Setting.OIDC_GROUPS_CLAIM,
             Setting.OIDC_ROLES,
             Setting.HISTORY_MEMORY),
-    AUDIT("Audit log", Setting.AUDIT_RETENTION, Setting.AUDIT_MAX_SIZE, Setting.AUDIT_FILE_SIZE),
+    AUDIT("Audit log", Setting.AUDIT_RETENTION, Setting.AUDIT_MAX_SIZE, Setting.AUDIT_STDOUT),
     ETCD(
             "etcd",
             Setting.ETCD_ENDPOINTS,

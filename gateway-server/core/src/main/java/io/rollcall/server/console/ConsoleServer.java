@@ -8,6 +8,7 @@ import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.console.events.ConsoleActionAudit;
 import io.rollcall.server.ops.health.HealthProbes;
 import io.rollcall.server.ops.health.Readiness;
 import io.rollcall.server.ops.metrics.GatewayMetrics;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 /** Serves the web console, the health probes and the metrics on the console port. */
 public final class ConsoleServer implements AutoCloseable {
     private final GatewayConfig config;
+    private final Clock clock;
     private final ConsoleThreads threads = new ConsoleThreads();
     private volatile @Nullable AdminConsole console;
 
-    public ConsoleServer(GatewayConfig config) {
+    public ConsoleServer(GatewayConfig config, Clock clock) {
+        this.clock = clock;
         this.config = config;
     }
 
@@ -57,7 +61,7 @@ public final class ConsoleServer implements AutoCloseable {
                         cluster.status().isPresent()),
                 cluster.consoleStore(),
                 backend,
-                audit.console(),
+                new ConsoleActionAudit(audit, clock),
                 threads,
                 apiTokens -> List.of(
                         new HealthProbes(readiness::isLive, readiness::isReady),

@@ -7,7 +7,6 @@ import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
-import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.adminui.ConsoleReports.XdsReport;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.api.xds.XdsApi;
@@ -16,6 +15,7 @@ import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.console.events.AuditEvents;
 import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Builds the console's reports on nodes, quotas, credentials and events from in-memory state. Thread-safe. */
+/** Builds the console's reports on nodes, quotas, credentials and events. Thread-safe. */
 public final class GatewayReports implements ConsoleReports {
     /**
      * A lease renewal within this time after a node's registration is not counted as a heartbeat. Registering a node
@@ -47,6 +47,7 @@ public final class GatewayReports implements ConsoleReports {
     private final Credentials credentials;
     private final XdsApi xds;
     private final Audit audit;
+    private final AuditEvents events;
     private final Supplier<Optional<GatewayClusterView>> gatewayCluster;
 
     /**
@@ -75,6 +76,7 @@ public final class GatewayReports implements ConsoleReports {
         this.credentials = credentials;
         this.xds = xds;
         this.audit = audit;
+        this.events = new AuditEvents(audit);
         this.gatewayCluster = gatewayCluster;
     }
 
@@ -143,12 +145,12 @@ public final class GatewayReports implements ConsoleReports {
 
     @Override
     public EventPage events(EventQuery query) {
-        return audit.recent(query);
+        return events.find(query);
     }
 
     @Override
-    public Optional<VerifiedLines> verifiedLines() {
-        return audit.verifiedLines();
+    public Optional<String> auditHead() {
+        return Optional.of(audit.head());
     }
 
     @Override
@@ -177,6 +179,6 @@ public final class GatewayReports implements ConsoleReports {
 
     @Override
     public List<RefusalCount> refusals() {
-        return audit.refusalCounts();
+        return events.refusalCounts();
     }
 }

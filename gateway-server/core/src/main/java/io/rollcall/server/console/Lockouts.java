@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** Finds the nodes that have sent no heartbeat since the gateway refused their certificate or token. */
 record Lockouts(ConsoleReports reports, NodeViews views) {
-    /** Returns the latest such refusal of each node, ordered by node ID. Scans all recent events. */
+    /** Returns the latest such refusal of each node, ordered by node ID. Scans the recent refusals. */
     Map<Integer, GatewayEvent> find(NamespaceName namespace, NamespaceState state) {
         EventQuery query = EventQuery.newest(Integer.MAX_VALUE)
                 .inNamespace(namespace.value())

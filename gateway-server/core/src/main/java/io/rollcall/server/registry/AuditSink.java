@@ -26,7 +26,7 @@ public interface AuditSink {
 
     /**
      * Logs the changes that are about to be committed. When this method returns, the audit entries are either on disk
-     * or will be saved by the store as part of the commit (see {@link AuditEnd}).
+     * or will be saved by the store as part of the commit.
      *
      * @param outcomes the outcomes of the commands to commit; each outcome contains at least one change
      * @throws IOException if the entries cannot be made durable, in which case nothing is committed

@@ -30,7 +30,7 @@ class AccessAuditTest extends AuditTrailFixture {
                 .build();
         audit.onRefused(connection, "a/b", Refusal.CERTIFICATE_REQUIRED.because("expected a certificate"));
         trail.flush();
-        assertThat(directory.all()).element(1).satisfies(line -> {
+        assertThat(log.all()).element(0).satisfies(line -> {
             assertThat(line.get("event").asText()).isEqualTo("refusal");
             assertThat(line.get("from").asText()).isEqualTo("[::1]:4711");
             assertThat(line.get("method").asText()).isEqualTo("a/b");
@@ -49,8 +49,8 @@ class AccessAuditTest extends AuditTrailFixture {
         ticker.advance(Duration.ofSeconds(1));
         trail.flush();
         trail.flush();
-        assertThat(directory.events()).hasSize(12).endsWith("refusal", "summed-up");
-        assertThat(directory.all().get(11).get("count").asInt()).isEqualTo(4_990);
+        assertThat(log.events()).hasSize(11).endsWith("refusal", "summary");
+        assertThat(log.all().get(10).get("count").asInt()).isEqualTo(4_990);
         assertThat(audit.count(Refusal.METHOD_UNKNOWN)).isEqualTo(5_000);
         assertThat(audit.count(Refusal.NOT_PERMITTED)).isZero();
     }
@@ -69,7 +69,7 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.handshakeFailed(
                 failure(Reason.CERTIFICATE_PROFILE, "c0ffee", "", "expected exactly one URI SAN, found 0"));
         trail.flush();
-        assertThat(directory.all()).element(1).satisfies(line -> {
+        assertThat(log.all()).element(0).satisfies(line -> {
             assertThat(line.get("claimed").asText()).isEqualTo(claimed);
             assertThat(line.get("serial").asText()).isEqualTo("c0ffee");
             assertThat(line.get("subject").asText()).isEqualTo("CN=node-1");
@@ -80,7 +80,7 @@ class AccessAuditTest extends AuditTrailFixture {
             assertThat(line.has("namespace")).isFalse();
             assertThat(line.has("caller")).isFalse();
         });
-        assertThat(directory.all().get(2).has("claimed")).isFalse();
+        assertThat(log.all().get(1).has("claimed")).isFalse();
     }
 
     @Test
@@ -92,7 +92,7 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.handshakeFailed(
                 failure(Reason.CERTIFICATE_REVOKED, "c0ffee", "spiffe://example.org/ns/alpha/node/1", "revoked"));
         trail.flush();
-        assertThat(directory.all().get(11).get("serial").asText()).isEqualTo("c0ffee");
+        assertThat(log.all().get(10).get("serial").asText()).isEqualTo("c0ffee");
     }
 
     /**
@@ -108,7 +108,7 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.handshakeFailed(
                 new HandshakeFailure(Reason.CERTIFICATE_MISSING, "127.0.0.1:4711", "expected a certificate", null));
         trail.flush();
-        assertThat(directory.events()).hasSize(2).endsWith("certificate-refused");
+        assertThat(log.events()).hasSize(1).endsWith("certificate-refused");
         assertThat(audit.count(Reason.PLAINTEXT)).isEqualTo(2);
         assertThat(audit.count(Reason.CERTIFICATE_MISSING)).isEqualTo(1);
         assertThat(audit.count(Reason.TIMEOUT)).isZero();
@@ -119,9 +119,9 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.connected(NODE_1.withoutToken());
         audit.tokenAccepted(NODE_1);
         trail.flush();
-        assertThat(directory.all().get(1).has("token")).isFalse();
-        assertThat(directory.all().get(2).get("token").asText()).isEqualTo("token-1");
-        assertThat(directory.all().get(2).get("namespace").asText()).isEqualTo("alpha");
+        assertThat(log.all().get(0).has("token")).isFalse();
+        assertThat(log.all().get(1).get("token").asText()).isEqualTo("token-1");
+        assertThat(log.all().get(1).get("namespace").asText()).isEqualTo("alpha");
         for (int i = 0; i < 20_000; i++) {
             audit.tokenAccepted(NODE_1);
         }
@@ -129,8 +129,8 @@ class AccessAuditTest extends AuditTrailFixture {
         trail.flush();
         trail.flush();
         trail.flush();
-        assertThat(directory.all())
-                .filteredOn(line -> line.get("event").asText().equals("summed-up"))
+        assertThat(log.all())
+                .filteredOn(line -> line.get("event").asText().equals("summary"))
                 .singleElement()
                 .satisfies(line -> assertThat(line.get("count").asInt()).isEqualTo(10_001));
     }

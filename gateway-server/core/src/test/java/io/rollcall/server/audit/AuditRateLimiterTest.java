@@ -19,7 +19,7 @@ class AuditRateLimiterTest {
 
     private final TestTicker ticker =
             new TestTicker(Long.MAX_VALUE - 5); // start near the maximum to test clock overflow
-    private final AuditRateLimiter limiter = new AuditRateLimiter(new TestClock(LogDirectory.NOON), ticker::read);
+    private final AuditRateLimiter limiter = new AuditRateLimiter(new TestClock(TestLog.NOON), ticker::read);
 
     private int lines(int times, @Nullable NamespaceName namespace, String reason) {
         int lines = 0;
@@ -41,7 +41,7 @@ class AuditRateLimiterTest {
         List<AuditEvent> summaries = limiter.drainDue();
         assertThat(summaries).hasSize(1);
         assertThat(summaries.get(0).fields())
-                .containsEntry("event", "summed-up")
+                .containsEntry("event", "summary")
                 .containsEntry("namespace", "alpha")
                 .containsEntry("summarized_event", "refusal")
                 .containsEntry("reason", "TOKEN_INVALID")

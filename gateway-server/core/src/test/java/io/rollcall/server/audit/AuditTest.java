@@ -3,48 +3,56 @@ package io.rollcall.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Attributes;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
-import io.rollcall.adminui.ConsoleReports.VerifiedLines;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
-import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.AuditEnd;
+import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.sqlite.SqliteStore;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the audit log's lifecycle, from gateway startup to shutdown. */
+/** Tests the audit log's lifecycle, and the damage that a startup notices. */
 class AuditTest {
+    private static final Subject BROKEN = Subject.of(AlarmType.AUDIT_BROKEN);
+
     @TempDir
     private Path dataDir;
 
-    private final TestClock clock = new TestClock(LogDirectory.NOON);
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final TestClock clock = new TestClock(TestLog.NOON);
 
-    private Audit open() throws IOException {
-        return open(Optional.empty());
+    private TestLog start() throws IOException {
+        return TestLog.start(dataDir, TestLog.LARGE_LIMITS, clock);
     }
 
-    private Audit open(Optional<AuditEnd> storedEnd) throws IOException {
-        return Audit.open(dataDir, LogDirectory.LARGE_LIMITS, clock, System::nanoTime, "1.2.3", alarms, storedEnd);
+    private TestLog stoppedLog() throws IOException {
+        try (TestLog log = start()) {
+            log.write("alpha", "a1", "a2", "a3");
+            return log;
+        }
     }
 
     @Test
     void startupShutdownAndQueuedEvents_areLogged() throws Exception {
-        LogDirectory directory = new LogDirectory(dataDir.resolve("audit"));
-        try (Audit audit = open()) {
-            assertThat(directory.events()).containsExactly("file-begun", "gateway-started");
+        TestLog log = start();
+        try (log) {
+            Audit audit = log.audit;
+            assertThat(log.events()).containsExactly("gateway-started", "checkpoint");
             audit.reloads()
                     .applied(
                             Subject.of(AlarmType.TRUST_POLICY, new NamespaceName("alpha")), Map.of("ca.pem", "c0ffee"));
@@ -52,89 +60,132 @@ class AuditTest {
             audit.refusals().onRefused(Attributes.EMPTY, "a/b", Refusal.NOT_PERMITTED.because("no"));
             assertThat(audit.refusals(Refusal.NOT_PERMITTED)).isEqualTo(1);
         }
-        assertThat(directory.events())
-                .containsExactly(
-                        "file-begun",
-                        "gateway-started",
-                        "configuration",
-                        "configuration",
-                        "refusal",
-                        "gateway-stopped");
-        assertThat(directory.all().get(1).get("version").asText()).isEqualTo("1.2.3");
-        assertThat(directory.all().get(2).get("outcome").asText()).isEqualTo("accepted");
-        assertThat(directory.all().get(2).get("namespace").asText()).isEqualTo("alpha");
-        assertThat(directory.all().get(2).get("type").asText()).isEqualTo("trust_policy");
-        assertThat(directory.all().get(2).at("/files/ca.pem").asText()).isEqualTo("c0ffee");
-        assertThat(directory.all().get(3).has("namespace")).isFalse();
-        assertThat(directory.all().get(3).get("reason").asText()).isEqualTo("CONFIGURATION_INVALID");
-        assertThat(directory.all().get(3).get("message").asText()).isEqualTo("expired");
-        assertThat(directory.verify()).isEqualTo("ok");
-    }
-
-    /**
-     * Checks which range of lines the audit log reports as intact. If the gateway finds an altered line at startup, the
-     * reported range must contain only the lines written since that startup.
-     */
-    @Test
-    void checkedLines_coverTheTailReadAtStartup_andAllLaterLines() throws Exception {
-        LogDirectory directory = new LogDirectory(dataDir.resolve("audit"));
-        try (Audit audit = open()) {
-            assertThat(checked(audit)).isEqualTo("1 to 2");
-            audit.console().recordAction("admin", "", new UserAction("reset", ""));
-            assertThat(checked(audit)).isEqualTo("1 to 3");
-            ChainHead head =
-                    ChainHead.parse(audit.verifiedLines().orElseThrow().head()).orElseThrow();
-            assertThat(directory.verify(head)).isEqualTo("ok");
-        }
-        try (Audit audit = open()) {
-            assertThat(checked(audit))
-                    .as("the verified range includes the shutdown and startup lines")
-                    .isEqualTo("1 to 5");
-        }
-        List<String> lines = new ArrayList<>(directory.lines(1));
-        lines.set(2, lines.get(2).replace("reset", "remove"));
-        directory.rewrite(1, lines);
-        try (Audit audit = open()) {
-            assertThat(checked(audit))
-                    .as("the verified range has only the lines written since the restart")
-                    .isEqualTo("3 to 5");
-        }
+        assertThat(dataDir.resolve("audit.db-wal")).doesNotExist();
+        assertThat(log.events())
+                .endsWith("checkpoint", "configuration", "configuration", "refusal", "gateway-stopped", "checkpoint");
+        List<JsonNode> all = log.all();
+        assertThat(all.get(0).get("version").asText()).isEqualTo("1.2.3");
+        assertThat(all.get(2).get("outcome").asText()).isEqualTo("accepted");
+        assertThat(all.get(2).get("namespace").asText()).isEqualTo("alpha");
+        assertThat(all.get(2).get("type").asText()).isEqualTo("trust_policy");
+        assertThat(all.get(2).at("/files/ca.pem").asText()).isEqualTo("c0ffee");
+        assertThat(all.get(3).has("namespace")).isFalse();
+        assertThat(all.get(3).get("reason").asText()).isEqualTo("CONFIGURATION_INVALID");
+        assertThat(all.get(3).get("message").asText()).isEqualTo("expired");
+        assertThat(log.verify(ChainHead.parse(log.audit.head()).orElseThrow())).isEqualTo("ok");
     }
 
     @Test
-    void linesThatDoNotMatchTheStoredHead_doNotCountAsChecked() throws Exception {
-        String later = "99:" + "0".repeat(64);
-        try (Audit audit = open(Optional.of(new AuditEnd(later, List.of())))) {
-            assertThat(checked(audit)).isEqualTo("3 to 3");
+    void aRestart_continuesEveryChain() throws Exception {
+        ChainHead head = stoppedLog().audit.checkpoints().head();
+        try (TestLog log = start()) {
+            log.write("alpha", "a4");
+            assertThat(log.with("word", "a4").get(0).get("seq").asInt()).isEqualTo(4);
+            assertThat(log.raisedAlarms()).isEmpty();
+            assertThat(log.verify(head)).isEqualTo("ok");
         }
     }
 
-    private static String checked(Audit audit) {
-        VerifiedLines lines = audit.verifiedLines().orElseThrow();
-        return lines.from() + " to " + lines.to();
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE audit_record SET text = replace(text, '\"a2\"', '\"forged\"')",
+                "DELETE FROM audit_record WHERE chain = 'alpha' AND seq = 2",
+                "DELETE FROM audit_record WHERE chain = 'alpha' AND seq = 3",
+                "DELETE FROM audit_record WHERE chain = 'alpha'; DELETE FROM audit_chain WHERE name = 'alpha'",
+                "DELETE FROM audit_record WHERE id > 2",
+                "DELETE FROM audit_record; DELETE FROM audit_chain"
+            })
+    void damage_isReportedByTheNextStartupOnly_andLoggingContinues(String tampering) throws Exception {
+        TestLog stopped = stoppedLog();
+        stopped.sql(tampering);
+        try (TestLog log = start()) {
+            assertThat(log.raisedAlarms()).containsExactly(BROKEN);
+            assertThat(log.events()).contains("chain-broken");
+            log.write("alpha", "later");
+        }
+        try (TestLog log = start()) {
+            assertThat(log.raisedAlarms()).isEmpty();
+            assertThat(log.words()).endsWith("later");
+            assertThat(log.verify(stopped.audit.checkpoints().head())).isNotEqualTo("ok");
+        }
+    }
+
+    @Test
+    void aDeletedDatabase_isReported() throws Exception {
+        stoppedLog();
+        Files.delete(dataDir.resolve(AuditDatabase.FILE));
+        try (TestLog log = start()) {
+            assertThat(log.alarms.all()).singleElement().asString().contains("emptied, deleted or restored");
+        }
+    }
+
+    @Test
+    void truncationWhileRunning_isReportedByTheNextCheckpoint() throws Exception {
+        try (TestLog log = start()) {
+            log.write("alpha", "a1", "a2");
+            log.sql("DELETE FROM audit_record WHERE chain = 'alpha' AND seq = 2");
+            log.checkpoint();
+            assertThat(log.raisedAlarms()).containsExactly(BROKEN);
+        }
+    }
+
+    @Test
+    void anotherStore_startsAnotherLog_thatNamesThePreviousOne() throws Exception {
+        TestLog previous = stoppedLog();
+        try (SqliteStore store = SqliteStore.open(dataDir, new SecureRandom());
+                TestLog log = new TestLog(dataDir, store, TestLog.LARGE_LIMITS, clock, () -> 0)) {
+            log.audit.recordStartup("1.2.3");
+            assertThat(log.raisedAlarms()).isEmpty();
+            assertThat(log.all().get(0).get("previous_head").asText()).isEqualTo(previous.audit.head());
+            List<String> active = new ArrayList<>();
+            new AuditSource(dataDir).forEach(active::add);
+            assertThat(active).isEqualTo(log.texts());
+        }
+        assertThat(previous.words()).hasSize(3);
     }
 
     @Test
     void anUnwritableLog_isReportedAtStartup_andAtRuntime() throws Exception {
-        Path directory = dataDir.resolve("audit");
-        Files.writeString(directory, "not a directory");
-        assertThatThrownBy(this::open)
-                .isInstanceOf(IOException.class)
-                .hasMessage("the audit log " + directory + " cannot be written (NotDirectoryException);"
-                        + " free up disk space, or give the gateway's user write access");
-        Files.delete(directory);
-        try (Audit audit = open()) {
-            assertThat(audit.isWritable()).isTrue();
-            Path file = new LogDirectory(directory).file(1);
-            Files.move(file, dataDir.resolve("away"));
-            assertThatThrownBy(() -> audit.console().recordAction("admin", "", new UserAction("reset", "")))
+        Files.writeString(dataDir.resolve(AuditDatabase.FILE), "not a database");
+        assertThatThrownBy(this::start).hasMessageContaining("audit.db is damaged");
+        Files.delete(dataDir.resolve(AuditDatabase.FILE));
+        try (TestLog log = start()) {
+            log.makeUnwritable();
+            assertThatThrownBy(() -> log.audit.trail().record(TestLog.event("a")))
                     .isInstanceOf(IOException.class);
-            assertThat(audit.isWritable()).isFalse();
-            assertThat(alarms.all()).extracting(Alarm::subject).containsExactly(Subject.of(AlarmType.AUDIT_LOG));
-            Files.move(dataDir.resolve("away"), file);
-            audit.console().recordAction("admin", "", new UserAction("reset", ""));
-            assertThat(audit.isWritable()).isTrue();
-            assertThat(alarms.all()).isEmpty();
+            assertThat(log.audit.isWritable()).isFalse();
+            assertThat(log.raisedAlarms()).containsExactly(Subject.of(AlarmType.AUDIT_LOG));
+            log.makeWritable();
+            log.audit.trail().record(TestLog.event("b"));
+            assertThat(log.audit.isWritable()).isTrue();
+            assertThat(log.raisedAlarms()).isEmpty();
         }
+    }
+
+    @Test
+    void anExport_hasTheOriginalText_canBeFiltered_andVerifies() throws Exception {
+        try (TestLog log = start()) {
+            log.write("alpha", "old");
+            clock.advance(Duration.ofHours(1));
+            log.write("beta", "other");
+            log.write("alpha", "new");
+            ChainHead head = log.checkpoint();
+            assertThat(export(dataDir, "", "")).isEqualTo(log.texts());
+            assertThat(export(dataDir, "alpha", "2026-01-31T14:00:00+01:00"))
+                    .singleElement()
+                    .asString()
+                    .contains("\"new\"");
+            assertThat(TestLog.verify(export(dataDir, "alpha", ""), null)).isEqualTo("ok");
+            Path file = Files.write(dataDir.resolve("export.jsonl"), export(dataDir, "", ""));
+            assertThat(TestLog.verify(export(file, "", ""), head)).isEqualTo("ok");
+            assertThatThrownBy(() -> export(dataDir, "", "yesterday")).hasMessageContaining("--since: yesterday");
+        }
+    }
+
+    private static List<String> export(Path source, String chain, String since) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        AuditExport.export(new AuditSource(source), chain, since, out);
+        return out.toString(StandardCharsets.UTF_8).lines().toList();
     }
 }

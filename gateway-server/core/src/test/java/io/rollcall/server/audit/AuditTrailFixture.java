@@ -6,16 +6,14 @@ import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.AuditEnd;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A base class that gives each test its own audit log, access to the log's files, and manually advanced clocks. */
-abstract class AuditTrailFixture {
-    static final CallIdentity NODE_1 = new CallIdentity(
+/** A base class that gives each test its own audit log, without threads, and manually advanced clocks. */
+public abstract class AuditTrailFixture {
+    protected static final CallIdentity NODE_1 = new CallIdentity(
             new Caller.NodeCaller(new NamespaceName("alpha"), NodeId.of(1)),
             "spiffe://example.org/ns/alpha/node/1",
             "127.0.0.1:4711",
@@ -23,27 +21,23 @@ abstract class AuditTrailFixture {
             "token-1");
 
     @TempDir
-    Path temp;
+    protected Path temp;
 
-    final TestClock clock = new TestClock(LogDirectory.NOON);
-    final TestTicker ticker = new TestTicker();
-    final AuditRateLimiter limiter = new AuditRateLimiter(clock, ticker::read);
-    LogDirectory directory;
-    AuditTrail trail;
+    protected final TestClock clock = new TestClock(TestLog.NOON);
+    protected final TestTicker ticker = new TestTicker();
+    protected TestLog log;
+    protected AuditTrail trail;
+    protected AuditRateLimiter limiter;
 
     @BeforeEach
-    void openTrail() throws Exception {
-        directory = new LogDirectory(temp.resolve("audit"));
-        trail = open(directory, limiter);
+    protected void openLog() throws Exception {
+        log = TestLog.open(temp, clock, ticker::read);
+        trail = log.audit.trail();
+        limiter = log.audit.limiter();
     }
 
     @AfterEach
-    void closeTrail() throws Exception {
-        trail.close();
-    }
-
-    /** Opens an {@link AuditTrail} on the given directory, which may be new or already contain a log. */
-    final AuditTrail open(LogDirectory directory, AuditRateLimiter limiter) throws Exception {
-        return new AuditTrail(directory.open(AuditEnd.NONE), limiter, new Alarms(clock, namespace -> {}), clock);
+    protected void closeLog() throws Exception {
+        log.close();
     }
 }

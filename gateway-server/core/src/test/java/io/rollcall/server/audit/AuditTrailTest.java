@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,166 +15,97 @@ class AuditTrailTest extends AuditTrailFixture {
 
     @BeforeEach
     void setUp() throws Exception {
-        trail.record(List.of(LogDirectory.event("first")));
-    }
-
-    private void moveFileAway() throws IOException {
-        Files.move(directory.file(1), temp.resolve("away"));
-    }
-
-    private void restoreFile() throws IOException {
-        Files.move(temp.resolve("away"), directory.file(1));
+        trail.record(TestLog.event("first"));
     }
 
     @Test
     void aRecordedEvent_followsPreviouslyQueuedEvents() throws Exception {
-        trail.enqueue(LogDirectory.event("queued"));
-        ChainHead head = trail.record(List.of(LogDirectory.event("recorded")));
-        assertThat(directory.words()).containsExactly("first", "queued", "recorded");
-        assertThat(directory.verify(head)).isEqualTo("ok");
+        trail.enqueue(TestLog.event("queued"));
+        trail.record(TestLog.event("recorded"));
+        assertThat(log.words()).containsExactly("first", "queued", "recorded");
+        assertThat(log.verify()).isEqualTo("ok");
     }
 
     @Test
     void aQueuedEvent_isWrittenByTheNextFlush() throws Exception {
-        trail.enqueue(LogDirectory.event("queued"));
-        assertThat(directory.words()).containsExactly("first");
+        trail.enqueue(TestLog.event("queued"));
+        assertThat(log.words()).containsExactly("first");
         trail.flush();
-        assertThat(directory.words()).containsExactly("first", "queued");
+        assertThat(log.words()).containsExactly("first", "queued");
     }
 
     @Test
-    void aLineRecordedWithACommit_staysUnforced_untilAForceOrALaterRecord() throws Exception {
-        trail.recordWithCommit(List.of(LogDirectory.event("a")));
-        assertThat(trail.end().unforced()).hasSize(1);
-        trail.force();
-        assertThat(trail.end().unforced()).isEmpty();
-        ChainHead head = trail.recordWithCommit(List.of(LogDirectory.event("b")));
-        assertThat(trail.end().head()).isEqualTo(head.toString());
-        trail.record(List.of(LogDirectory.event("c")));
-        assertThat(trail.end().unforced()).isEmpty();
-        assertThat(directory.words()).containsExactly("first", "a", "b", "c");
-    }
-
-    @Test
-    void aFailedForce_isRetried_evenWithoutOtherWrites() throws Exception {
-        trail.recordWithCommit(List.of(LogDirectory.event("a")));
-        moveFileAway();
-        assertThatThrownBy(trail::force).isInstanceOf(IOException.class);
+    void aFailedWrite_isRetriedAfterAPause_evenWithoutOtherWrites() throws Exception {
+        log.makeUnwritable();
+        assertThatThrownBy(() -> trail.record(TestLog.event("refused"))).isInstanceOf(IOException.class);
+        log.makeWritable();
+        trail.flushIfDue();
         assertThat(trail.isWritable()).isFalse();
-        restoreFile();
-        trail.force();
-        assertThat(trail.isWritable())
-                .as("writable before the retry interval has elapsed")
-                .isFalse();
         clock.advance(Duration.ofSeconds(1));
-        trail.force();
+        trail.flushIfDue();
         assertThat(trail.isWritable()).isTrue();
-        assertThat(trail.end().unforced()).isEmpty();
-    }
-
-    @Test
-    void afterAFailure_theFirstLinesAreForced() throws Exception {
-        moveFileAway();
-        assertThatThrownBy(() -> trail.recordWithCommit(List.of(LogDirectory.event("refused"))))
-                .isInstanceOf(IOException.class);
-        restoreFile();
-        trail.recordWithCommit(List.of(LogDirectory.event("a")));
-        assertThat(trail.end().unforced()).isEmpty();
-        trail.recordWithCommit(List.of(LogDirectory.event("b")));
-        assertThat(trail.end().unforced()).hasSize(1);
     }
 
     @Test
     void whileUnwritable_recordThrows_andQueuedEventsAreWrittenLater() throws Exception {
-        moveFileAway();
-        trail.enqueue(LogDirectory.event("queued"));
-        assertThatThrownBy(() -> trail.record(List.of(LogDirectory.event("refused"))))
-                .isInstanceOf(IOException.class);
-        trail.enqueue(LogDirectory.event("queued too"));
+        log.makeUnwritable();
+        trail.enqueue(TestLog.event("queued"));
+        assertThatThrownBy(() -> trail.record(TestLog.event("refused"))).isInstanceOf(IOException.class);
+        trail.enqueue(TestLog.event("queued too"));
         assertThatThrownBy(trail::flush).isInstanceOf(IOException.class);
         assertThatThrownBy(trail::probe).isInstanceOf(IOException.class);
-        restoreFile();
+        log.makeWritable();
         trail.probe();
-        assertThat(directory.words()).containsExactly("first", "queued", "queued too");
-        assertThat(directory.events()).containsSubsequence("change", "resumed", "change", "change");
-        trail.record(List.of(LogDirectory.event("accepted")));
-        assertThat(directory.words()).endsWith("accepted");
-        assertThat(directory.events()).containsOnlyOnce("resumed");
-        assertThat(directory.verify()).isEqualTo("ok");
+        assertThat(log.words()).containsExactly("first", "queued", "queued too");
+        assertThat(log.events()).containsSubsequence("change", "resumed", "change", "change");
+        trail.record(TestLog.event("accepted"));
+        assertThat(log.words()).endsWith("accepted");
+        assertThat(log.events()).containsOnlyOnce("resumed");
+        assertThat(log.verify()).isEqualTo("ok");
     }
 
     @Test
     void eventsThatOverflowTheQueue_areCounted_andTheCountIsLogged() throws Exception {
         for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 4_711; i++) {
-            trail.enqueue(LogDirectory.event("note"));
+            trail.enqueue(TestLog.event("note"));
         }
         assertThat(trail.lost()).isEqualTo(4_711);
         trail.flush();
         assertThat(trail.lost()).isZero();
-        assertThat(directory.all())
-                .filteredOn(line -> line.get("event").asText().equals("lost"))
+        assertThat(log.all())
+                .filteredOn(line -> line.get("event").asText().equals("dropped"))
                 .singleElement()
                 .satisfies(line -> assertThat(line.get("events").asInt()).isEqualTo(4_711));
-        trail.close();
-        assertThat(directory.words()).hasSize(1 + AuditTrail.QUEUE_CAPACITY);
+        assertThat(log.words()).hasSize(1 + AuditTrail.QUEUE_CAPACITY);
     }
 
     @Test
     void guaranteedEvents_areWrittenFirst() throws Exception {
-        moveFileAway();
-        trail.enqueue(LogDirectory.event("queued"));
-        trail.enqueueGuaranteed(List.of(LogDirectory.event("guaranteed")));
-        restoreFile();
-        trail.record(List.of(LogDirectory.event("recorded")));
-        assertThat(directory.words()).containsExactly("first", "guaranteed", "queued", "recorded");
-    }
-
-    @Test
-    void summaries_areWrittenByAFlush() throws Exception {
-        AuditRateLimiter frozen = new AuditRateLimiter(clock, new java.util.concurrent.atomic.AtomicLong()::get);
-        assertThat(frozen.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
-                .isFalse();
-        AuditRateLimiter advancing = new AuditRateLimiter(clock, new SteppingClock()::next);
-        assertThat(advancing.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
-                .isFalse();
-        try (AuditTrail other = open(new LogDirectory(temp.resolve("other")), advancing)) {
-            other.flush();
-        }
-        assertThat(new LogDirectory(temp.resolve("other")).events()).containsExactly("file-begun", "summed-up");
+        log.makeUnwritable();
+        trail.enqueue(TestLog.event("queued"));
+        trail.enqueueGuaranteed(List.of(TestLog.event("guaranteed")));
+        log.makeWritable();
+        trail.record(TestLog.event("recorded"));
+        assertThat(log.words()).containsExactly("first", "guaranteed", "queued", "recorded");
     }
 
     @Test
     void whileUnwritable_summariesKeepCounting_evenIfTheQueueIsFull() throws Exception {
-        SteppingClock time = new SteppingClock();
-        AuditRateLimiter advancing = new AuditRateLimiter(clock, time::next);
-        LogDirectory other = new LogDirectory(temp.resolve("other"));
-        try (AuditTrail failing = open(other, advancing)) {
-            failing.record(List.of(LogDirectory.event("first")));
-            Files.move(other.file(1), temp.resolve("away"));
-            for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 1; i++) {
-                failing.enqueue(LogDirectory.event("note"));
-            }
-            for (int outage = 0; outage < 3; outage++) {
-                assertThatThrownBy(failing::flush).isInstanceOf(IOException.class);
-                assertThat(advancing.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
-                        .isFalse();
-            }
-            Files.move(temp.resolve("away"), other.file(1));
+        log.makeUnwritable();
+        for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 1; i++) {
+            trail.enqueue(TestLog.event("note"));
         }
-        assertThat(other.all())
-                .filteredOn(line -> line.get("event").asText().equals("summed-up"))
+        for (int outage = 0; outage < 3; outage++) {
+            assertThatThrownBy(trail::flush).isInstanceOf(IOException.class);
+            assertThat(limiter.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
+                    .isFalse();
+            ticker.advance(Duration.ofSeconds(2));
+        }
+        log.makeWritable();
+        trail.flush();
+        assertThat(log.with("event", "summary"))
                 .singleElement()
                 .satisfies(line -> assertThat(line.get("count").asInt()).isEqualTo(3));
-        assertThat(other.verify()).isEqualTo("ok");
-    }
-
-    /** A monotonic clock that advances by two seconds each time it is read. */
-    private static final class SteppingClock {
-        private long nanos;
-
-        long next() {
-            nanos += 2_000_000_000L;
-            return nanos;
-        }
+        assertThat(log.verify()).isEqualTo("ok");
     }
 }

@@ -2,134 +2,139 @@ package io.rollcall.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
-import io.rollcall.server.config.TestSettings;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.rollcall.server.audit.AuditEvent.Kind;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that the verifier reports the first invalid line for each kind of tampering. */
-class ChainVerifierTest {
-    /** Settings with a file size limit so small that each log file holds only a header line and two events. */
-    private static final Settings THREE_LINES =
-            TestSettings.DEFAULTS.with(Setting.AUDIT_FILE_SIZE, 600L).with(Setting.AUDIT_MAX_SIZE, 24_000L);
+/** Tests that the verifier detects each kind of tampering with the rows of a real log. */
+class ChainVerifierTest extends AuditTrailFixture {
+    private static final String ALPHA = " WHERE chain = 'alpha'";
 
-    @TempDir
-    private Path temp;
-
-    private LogDirectory directory;
     private ChainHead head;
 
     @BeforeEach
-    void setUp() throws Exception {
-        directory = new LogDirectory(temp.resolve("audit"));
-        head = directory.write(THREE_LINES, "a", "b", "c", "d", "e", "f");
-        assertThat(directory.files()).hasSize(3);
-        assertThat(directory.verify(head)).isEqualTo("ok");
+    void writeLog() throws Exception {
+        log.audit.recordStartup("1.2.3");
+        log.write("alpha", "a1", "a2?", "a3");
+        log.write("beta", "b1");
+        log.write("alpha", "a4");
+        head = log.checkpoint();
+    }
+
+    private AuditRecord alpha(int seq) throws IOException {
+        return log.texts().stream()
+                .map(text -> AuditRecord.parse(text).orElseThrow())
+                .filter(record -> record.chain().equals("alpha") && record.seq() == seq)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void removeLastCheckpoint() throws SQLException {
+        log.sql("DELETE FROM audit_record WHERE chain = '_checkpoints' AND seq = " + head.seq());
     }
 
     @Test
-    void anEditedLine_isDetected() throws Exception {
-        List<String> lines = new ArrayList<>(directory.lines(2));
-        lines.set(1, lines.get(1).replace("\"c\"", "\"C\""));
-        directory.rewrite(2, lines);
-        assertThat(directory.verify()).isEqualTo("audit-000002.jsonl:2: the hash does not match the line's content");
+    void anIntactLog_verifiesWithAnyOfItsHeads() throws Exception {
+        log.write("alpha", "a5");
+        ChainHead later = log.checkpoint();
+        log.write("beta", "b2");
+        assertThat(later).isNotEqualTo(head);
+        assertThat(List.of(log.verify(), log.verify(head), log.verify(later))).containsOnly("ok");
     }
 
     @Test
-    void anEditedLineWithARecomputedHash_isDetectedAtTheNextLine() throws Exception {
-        List<String> lines = new ArrayList<>(directory.lines(2));
-        AuditLine first = AuditLine.parse(lines.get(0)).orElseThrow();
-        lines.set(
-                1,
-                AuditLine.format(first.head(), LogDirectory.event("C").fields()).strip());
-        directory.rewrite(2, lines);
-        assertThat(directory.verify())
-                .isEqualTo("audit-000002.jsonl:3: the hash chain is broken: line 6 does not follow line 5");
+    void anEditedRecord_isDetected_evenIfOnlyANonAsciiCharacterDiffers() throws Exception {
+        log.sql("UPDATE audit_record SET text = replace(text, 'a2?', 'a2€')");
+        assertThat(log.verify()).startsWith("record 2 of chain alpha was edited");
     }
 
     @Test
-    void aDeletedLine_isDetected() throws Exception {
-        List<String> lines = new ArrayList<>(directory.lines(2));
-        lines.remove(1);
-        directory.rewrite(2, lines);
-        assertThat(directory.verify())
-                .isEqualTo("audit-000002.jsonl:2: the hash chain is broken: line 6 does not follow line 4");
-    }
-
-    @Test
-    void reorderedLines_areDetected() throws Exception {
-        List<String> lines = new ArrayList<>(directory.lines(2));
-        Collections.swap(lines, 1, 2);
-        directory.rewrite(2, lines);
-        assertThat(directory.verify())
-                .isEqualTo("audit-000002.jsonl:2: the hash chain is broken: line 6 does not follow line 4");
-    }
-
-    @Test
-    void aDuplicatedLine_isDetected() throws Exception {
-        List<String> lines = new ArrayList<>(directory.lines(2));
-        lines.add(1, lines.get(1));
-        directory.rewrite(2, lines);
-        assertThat(directory.verify())
-                .isEqualTo("audit-000002.jsonl:3: the hash chain is broken: line 5 does not follow line 5");
-    }
-
-    @Test
-    void anInsertedLine_isDetected() throws Exception {
-        List<String> lines = new ArrayList<>(directory.lines(2));
-        lines.add(1, "{\"event\":\"change\"}");
-        directory.rewrite(2, lines);
-        assertThat(directory.verify()).isEqualTo("audit-000002.jsonl:2: not a valid audit log line");
-    }
-
-    @Test
-    void aMissingFile_isDetected() throws Exception {
-        Files.delete(directory.file(2));
-        assertThat(directory.verify()).isEqualTo("audit-000002.jsonl: the file is missing");
-    }
-
-    @Test
-    void aMissingOldestFile_isDetected_becauseTheLogNamesIt() throws Exception {
-        Files.delete(directory.file(1));
-        assertThat(directory.verify())
-                .isEqualTo("audit-000001.jsonl: the file is missing, but its deletion was not logged");
-    }
-
-    @Test
-    void anEmptyDirectory_failsVerification() throws Exception {
-        for (Path file : directory.files()) {
-            Files.delete(file);
+    void anEditedRecordWithARecomputedHash_isDetectedByTheNextRecordOrCheckpoint() throws Exception {
+        for (int seq : new int[] {4, 2}) {
+            String forged = AuditRecord.format(
+                    "alpha", alpha(seq).previousHead(), TestLog.event("forged").fields());
+            log.sql("UPDATE audit_record SET text = '" + forged + "'" + ALPHA + " AND seq = " + seq);
+            assertThat(log.verify()).startsWith("record " + seq + " of chain alpha does not have the hash");
         }
-        assertThat(directory.verify()).endsWith("no audit log files found (audit-000001.jsonl or later)");
     }
 
     @Test
-    void truncation_isDetectedWithAHead() throws Exception {
-        List<String> lines = directory.lines(3);
-        directory.rewrite(3, lines.subList(0, lines.size() - 1));
-        assertThat(directory.verify()).isEqualTo("ok");
-        assertThat(directory.verify(head))
-                .isEqualTo(
-                        "audit-000003.jsonl:end: the log may have been truncated: it ends at line 8, but --head refers to line 9");
-        Files.delete(directory.file(3));
-        assertThat(directory.verify(head))
-                .isEqualTo(
-                        "audit-000002.jsonl:end: the log may have been truncated: it ends at line 6, but --head refers to line 9");
+    void textThatIsNoRecord_isDetected() throws Exception {
+        log.sql("UPDATE audit_record SET text = substr(text, 1, 100)" + ALPHA + " AND seq = 2");
+        assertThat(log.verify()).isEqualTo("the entry after record 1 of chain alpha is not a valid audit record");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 3", "4, 4", "1, 4"})
+    void removedRecords_areDetected_atTheStartMiddleAndEnd_andForAWholeChain(int from, int to) throws Exception {
+        log.sql("DELETE FROM audit_record" + ALPHA + " AND seq BETWEEN " + from + " AND " + to
+                + "; DELETE FROM audit_chain WHERE name = 'alpha'");
+        assertThat(log.verify()).startsWith("chain alpha lacks the records " + from + " to " + to + ",");
     }
 
     @Test
-    void aRewrittenLog_isDetectedWithAHead() throws Exception {
-        LogDirectory forged = new LogDirectory(temp.resolve("forged"));
-        forged.write(THREE_LINES, "a", "b", "c", "D", "e", "f");
-        assertThat(forged.verify()).isEqualTo("ok");
-        assertThat(forged.verify(head))
-                .isEqualTo("audit-000003.jsonl:3: line 9 does not have the hash given in --head");
+    void reorderedRecords_areDetected() throws Exception {
+        log.sql("UPDATE audit_record SET id = -1" + ALPHA + " AND seq = 2");
+        assertThat(log.verify()).contains("is out of order");
+    }
+
+    @Test
+    void truncationOrADroppedChain_togetherWithTheCheckpoint_isDetectedOnlyWithASavedHead() throws Exception {
+        log.sql("DELETE FROM audit_record WHERE chain = 'beta' OR (chain = 'alpha' AND seq = 4)");
+        removeLastCheckpoint();
+        assertThat(log.verify()).isEqualTo("ok");
+        assertThat(log.verify(head)).startsWith("the log may have been truncated");
+    }
+
+    @Test
+    void aRewrittenLog_isDetectedOnlyWithASavedHead() throws Exception {
+        try (TestLog rewritten = TestLog.start(temp.resolve("rewritten"), TestLog.LARGE_LIMITS, clock)) {
+            rewritten.write("alpha", "a1", "forged");
+            rewritten.checkpoint();
+            assertThat(rewritten.verify()).isEqualTo("ok");
+            assertThat(rewritten.verify(head)).startsWith("the log was rewritten");
+        }
+    }
+
+    @Test
+    void anEmptiedLog_isDetected() throws Exception {
+        log.sql("DELETE FROM audit_record");
+        assertThat(log.verify()).isEqualTo("the log has no records");
+    }
+
+    private void recordDeletion(String chain, long first, ChainHead last) throws IOException {
+        trail.record(AuditEvent.of(clock.instant(), Kind.RECORDS_DELETED)
+                .inChain(chain)
+                .with("first_seq", first)
+                .with("last_seq", last.seq())
+                .with("last_hash", last.hash()));
+    }
+
+    @Test
+    void aDeletion_excusesOnlyTheRecordsThatItNames_inItsOwnChain() throws Exception {
+        ChainHead first = alpha(1).head();
+        ChainHead second = alpha(2).head();
+        log.sql("DELETE FROM audit_record" + ALPHA + " AND seq <= 2");
+        recordDeletion("beta", 1, new ChainHead(1, second.hash()));
+        recordDeletion("alpha", 1, first);
+        assertThat(log.verify()).startsWith("chain alpha lacks the records 2 to 2,");
+        recordDeletion("alpha", 2, second);
+        assertThat(log.verify()).isEqualTo("ok");
+    }
+
+    @Test
+    void aForgedDeletion_withAnotherHash_orThatSkipsRecords_isDetected() throws Exception {
+        ChainHead third = alpha(3).head();
+        log.sql("DELETE FROM audit_record" + ALPHA + " AND seq = 1");
+        recordDeletion("alpha", 1, new ChainHead(1, third.hash()));
+        assertThat(log.verify()).endsWith("does not continue from the hash of its last deleted record");
+        log.sql("DELETE FROM audit_record" + ALPHA + " AND seq <= 3");
+        recordDeletion("alpha", 3, third);
+        assertThat(log.verify()).endsWith("does not continue the chain's earlier deletions");
     }
 }

@@ -17,15 +17,13 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that every change is logged before it is committed, using a real registry and real files. */
+/** Tests that every change is logged before it is committed, using a real registry and a real database. */
 class ChangeAuditTest extends AuditTrailFixture {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
@@ -38,7 +36,7 @@ class ChangeAuditTest extends AuditTrailFixture {
 
     @BeforeEach
     void setUp() throws Exception {
-        audit = new ChangeAudit(trail, limiter, clock);
+        audit = new ChangeAudit(trail, limiter, clock, false);
         registry = Registry.open(
                 new ObservingStore(), audit, List.of(ALPHA, BETA), List.of(audit), clock, System::nanoTime);
     }
@@ -48,7 +46,7 @@ class ChangeAuditTest extends AuditTrailFixture {
         registry.close();
     }
 
-    /** A store that records, just before each commit, which events the audit log files already contain. */
+    /** A store that records, just before each commit, which events the audit log already contains. */
     private final class ObservingStore extends ForwardingStore {
         ObservingStore() {
             super(store);
@@ -56,7 +54,7 @@ class ChangeAuditTest extends AuditTrailFixture {
 
         @Override
         public void commit(List<NamespaceChanges> batch) throws IOException {
-            eventsAtCommit.add(directory.events());
+            eventsAtCommit.add(log.events());
             store.commit(batch);
             if (isInDoubt) {
                 throw new CommitInDoubtException("the reply was lost", new IOException());
@@ -70,7 +68,7 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     private List<JsonNode> lines(String event) throws IOException {
-        return directory.all().stream()
+        return log.all().stream()
                 .filter(line -> line.get("event").asText().equals(event))
                 .toList();
     }
@@ -133,8 +131,7 @@ class ChangeAuditTest extends AuditTrailFixture {
     @Test
     void whileTheLogIsUnwritable_changesAreRefused_andReadsContinue() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
-        Path file = directory.file(1);
-        Files.move(file, temp.resolve("away"));
+        log.makeUnwritable();
         assertRefused(Refusal.AUDIT_UNAVAILABLE, () -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
         assertRefused(Refusal.AUDIT_UNAVAILABLE, () -> Registrations.register(registry.of(BETA), NODE_1, 1, 11));
         assertThat(store.batches()).hasSize(1);
@@ -145,14 +142,14 @@ class ChangeAuditTest extends AuditTrailFixture {
         assertThat(Registrations.register(registry.of(ALPHA), NODE_1, 1, 11)).isTrue();
         assertThat(Registrations.report(registry.of(ALPHA), 3, 33, 1)).isFalse();
         assertThat(registry.storeHealth().failure()).hasValueSatisfying(failure -> assertThat(failure.reason())
-                .contains("audit log", "free up disk space"));
+                .contains("audit.db", "restart the gateway"));
 
-        Files.move(temp.resolve("away"), file);
+        log.makeWritable();
         await().until(() -> registry.storeHealth().isWritable()); // the registry detects the recovery on its own
         assertThat(Registrations.register(registry.of(ALPHA), NODE_1, 2, 22)).isFalse();
         assertThat(lines("change")).hasSize(2);
         assertThat(lines("resumed")).hasSize(1);
-        assertThat(directory.verify()).isEqualTo("ok");
+        assertThat(log.verify()).isEqualTo("ok");
     }
 
     private static void assertAboveRate(Runnable change) {
@@ -181,10 +178,10 @@ class ChangeAuditTest extends AuditTrailFixture {
         assertThat(lines("change"))
                 .as("only the first registration has its own line")
                 .hasSize(lines + 1);
-        assertThat(lines("summed-up")).isEmpty();
+        assertThat(lines("summary")).isEmpty();
         long revision = registry.of(ALPHA).state().revision();
-        trail.close(); // closing the log writes the pending summary line
-        assertThat(lines("summed-up")).singleElement().satisfies(line -> {
+        log.close(); // closing the log writes the pending summary line
+        assertThat(lines("summary")).singleElement().satisfies(line -> {
             assertThat(line.get("namespace").asText()).isEqualTo("alpha");
             assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
             assertThat(line.get("node").asInt()).isEqualTo(2);
@@ -206,15 +203,15 @@ class ChangeAuditTest extends AuditTrailFixture {
         assertRefused(
                 Refusal.STORE_UNAVAILABLE, () -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 23));
         store.setFailing(false);
-        Files.move(directory.file(1), temp.resolve("away"));
+        log.makeUnwritable();
         assertRefused(Refusal.AUDIT_UNAVAILABLE, () -> Registrations.register(registry.of(BETA), NODE_1, 1, 11));
         assertRefused(
                 Refusal.AUDIT_UNAVAILABLE, () -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 24));
-        Files.move(temp.resolve("away"), directory.file(1));
+        log.makeWritable();
         await().until(() -> registry.storeHealth().isWritable());
         Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 25);
-        trail.close();
-        assertThat(lines("summed-up")).singleElement().satisfies(line -> {
+        log.close();
+        assertThat(lines("summary")).singleElement().satisfies(line -> {
             assertThat(line.get("count").asInt()).isEqualTo(1);
             assertThat(line.get("last_incarnation").asLong()).isEqualTo(25);
         });
@@ -235,7 +232,7 @@ class ChangeAuditTest extends AuditTrailFixture {
         audit.finishSummaries();
         trail.flush();
         assertThat(lines("summarizing")).hasSize(1);
-        assertThat(lines("summed-up").get(0).get("last_incarnation").asLong()).isEqualTo(24);
+        assertThat(lines("summary").get(0).get("last_incarnation").asLong()).isEqualTo(24);
     }
 
     @Test
@@ -247,8 +244,8 @@ class ChangeAuditTest extends AuditTrailFixture {
         trail.flush();
         assertThat(lines("not-committed")).singleElement().satisfies(line -> {
             assertThat(line.get("namespace").asText()).isEqualTo("alpha");
-            assertThat(line.get("first_line").asLong()).isEqualTo(changeLine);
-            assertThat(line.get("last_line").asLong()).isEqualTo(changeLine);
+            assertThat(line.get("first_seq").asLong()).isEqualTo(changeLine);
+            assertThat(line.get("last_seq").asLong()).isEqualTo(changeLine);
         });
         // The store is now known to be failing, so the next change is refused before it is logged.
         assertRefused(Refusal.STORE_UNAVAILABLE, () -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
@@ -262,7 +259,7 @@ class ChangeAuditTest extends AuditTrailFixture {
     @Test
     void eachNamespace_isOpenedAtItsRevision_beforeItsFirstChange() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
-        assertThat(directory.events()).containsExactly("file-begun", "namespace-opened", "namespace-opened", "change");
+        assertThat(log.events()).containsExactly("namespace-opened", "namespace-opened", "change");
         assertThat(lines("namespace-opened").get(0).get("revision").asLong()).isZero();
     }
 
@@ -272,16 +269,18 @@ class ChangeAuditTest extends AuditTrailFixture {
         for (int i = 0; i < 2_000; i++) {
             many.add(new NamespaceName("tenant-" + i));
         }
-        LogDirectory other = new LogDirectory(temp.resolve("other"));
-        try (AuditTrail otherTrail = open(other, limiter)) {
-            ChangeAudit audit = new ChangeAudit(otherTrail, limiter, clock);
-            try (Registry otherRegistry =
-                    Registry.open(new FakeRegistryStore(), audit, many, List.of(audit), clock, System::nanoTime)) {
-                Registrations.register(otherRegistry.of(many.get(1_999)), NODE_1, 1, 11);
-            }
+        try (TestLog other = TestLog.open(temp.resolve("other"), clock, ticker::read);
+                Registry otherRegistry = Registry.open(
+                        new FakeRegistryStore(),
+                        other.audit.changes(),
+                        many,
+                        List.of(other.audit.namespaces()),
+                        clock,
+                        System::nanoTime)) {
+            Registrations.register(otherRegistry.of(many.get(1_999)), NODE_1, 1, 11);
+            assertThat(other.events().subList(0, 2_000)).containsOnly("namespace-opened");
+            assertThat(other.events().get(2_000)).isEqualTo("change");
         }
-        assertThat(other.events().subList(1, 2_001)).containsOnly("namespace-opened");
-        assertThat(other.events().get(2_001)).isEqualTo("change");
     }
 
     @Test

@@ -89,7 +89,7 @@ final class ClusterLogs {
     }
 
     void notCommitted(String gateway, long seq) {
-        write(gateway, ALPHA, "not-committed", Map.of("first_line", seq, "last_line", seq));
+        write(gateway, ALPHA, "not-committed", Map.of("first_seq", seq, "last_seq", seq));
     }
 
     void summarizing(String gateway) {
@@ -97,7 +97,7 @@ final class ClusterLogs {
     }
 
     void summary(String gateway, long first, long last) {
-        write(gateway, ALPHA, "summed-up", Map.of("first_revision", first, "last_revision", last));
+        write(gateway, ALPHA, "summary", Map.of("first_revision", first, "last_revision", last));
     }
 
     void elapse(Duration time) {

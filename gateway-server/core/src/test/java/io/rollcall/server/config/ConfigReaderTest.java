@@ -251,15 +251,13 @@ class ConfigReaderTest {
     @Test
     void auditRetention_isConfiguredByTimeAndSize() throws IOException {
         GatewayConfig initial = read(MINIMAL);
-        assertThat(initial.get(Setting.AUDIT_FILE_SIZE)).isEqualTo(64L << 20);
         assertThat(initial.get(Setting.AUDIT_MAX_SIZE)).isEqualTo(2L << 30);
         assertThat(initial.get(Setting.AUDIT_RETENTION)).isEqualTo(Duration.ofDays(30));
-        GatewayConfig small = read(MINIMAL + "audit-file-size: 1MiB\naudit-max-size: 4MiB\naudit-retention: 2d\n");
-        assertThat(small.get(Setting.AUDIT_FILE_SIZE)).isEqualTo(1L << 20);
+        GatewayConfig small = read(MINIMAL + "audit-max-size: 4MiB\naudit-retention: 2d\n");
         assertThat(small.get(Setting.AUDIT_MAX_SIZE)).isEqualTo(4L << 20);
         assertThat(small.get(Setting.AUDIT_RETENTION)).isEqualTo(Duration.ofDays(2));
-        assertThatThrownBy(() -> read(MINIMAL + "audit-max-size: 255MiB\n"))
-                .hasMessageContaining("audit-max-size: 267386880 bytes (expected: at least 4 times audit-file-size");
+        assertThatThrownBy(() -> read(MINIMAL + "audit-file-size: 1MiB\n"))
+                .hasMessageContaining("audit-file-size: unknown key; it was removed, because");
         assertThatThrownBy(() -> read(MINIMAL + "audit-files-kept: 30\n"))
                 .hasMessageContaining("audit-files-kept: unknown key");
     }

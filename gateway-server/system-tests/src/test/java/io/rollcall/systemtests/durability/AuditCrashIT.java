@@ -8,8 +8,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
-import io.rollcall.server.registry.AuditEnd.Lines;
-import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -21,14 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,28 +92,6 @@ class AuditCrashIT {
         }
     }
 
-    /**
-     * Simulates a machine crash by truncating the audit log at a random position in the part that has not yet been
-     * synced to disk. Returns the number of lines lost.
-     */
-    private int dropUnsyncedTail(Random random) throws Exception {
-        List<Lines> unsynced = SqliteStore.auditEnd(dir.resolve("data")).unforced();
-        List<Path> files = new AuditLines(dir.resolve("data")).files();
-        Path last = files.get(files.size() - 1);
-        if (unsynced.isEmpty()
-                || !last.endsWith(String.format(
-                        Locale.ROOT, "audit-%06d.jsonl", unsynced.get(0).file()))) {
-            return 0;
-        }
-        byte[] content = Files.readAllBytes(last);
-        int from = (int) unsynced.get(0).position();
-        int end = from + random.nextInt(content.length - from);
-        Files.write(last, Arrays.copyOf(content, end));
-        return (int) IntStream.range(end, content.length)
-                .filter(index -> content[index] == '\n')
-                .count();
-    }
-
     private static String[] crashOptions() {
         return new String[] {
             "--audit-file-size", "16KiB", "--quota-write-rate", "1000000", "--quota-node-write-rate", "1000000"
@@ -136,7 +109,6 @@ class AuditCrashIT {
         while (crashes < CRASHES - 1 || (lostLines == 0 && crashes < 10)) {
             crashUnderLoad(random);
             crashes++;
-            lostLines += dropUnsyncedTail(random);
         }
         crashUnderLoad(random);
         crashes++;

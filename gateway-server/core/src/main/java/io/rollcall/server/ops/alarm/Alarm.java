@@ -74,14 +74,9 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         AUDIT_LOG,
         /**
          * Part of the audit log is missing or has been modified. Run scripts/audit-verify to find the first affected
-         * line.
+         * record.
          */
         AUDIT_BROKEN,
-        /**
-         * Rotated audit log files cannot be split into per-namespace files. No old audit data is deleted until this is
-         * fixed.
-         */
-        AUDIT_ARCHIVING,
         /**
          * The audit records of a namespace, or of the gateway itself, exceed their equal share of audit-max-size. The
          * oldest of these records are deleted before audit-retention has elapsed.

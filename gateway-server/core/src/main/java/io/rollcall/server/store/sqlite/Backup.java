@@ -14,13 +14,12 @@ import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Locale;
 import java.util.Map;
 
 /**
  * Writes a consistent backup of the store, even while a gateway is using it. This class is run by
- * {@code scripts/backup}.
+ * {@code scripts/backup}. The backup has no audit records, so a restored backup cannot fork the audit log.
  *
  * <p>The file is marked as a backup, so the first gateway that opens it assigns a new registry id. A new id is needed
  * because the restored registry reuses revision numbers. The original registry may already have used those numbers for
@@ -138,25 +137,35 @@ public final class Backup {
     }
 
     private static void copy(DatabaseFile store, DatabaseFile unfinished) throws SQLException, IOException {
-        try (Connection connection = Sqlite.connect(store);
-                PreparedStatement copy = connection.prepareStatement("VACUUM INTO ?")) {
-            Sqlite.checkRegistry(store, connection);
-            copy.setString(1, unfinished.path().toString());
-            copy.execute();
+        // The writable connection is closed last, because only such a connection removes SQLite's working files.
+        try (Connection original = Sqlite.connect(store)) {
+            Sqlite.checkRegistry(store, original);
+            // Open the copy without a write-ahead log, so that the backup remains a single file.
+            try (Connection copy = Sqlite.connectWithoutWal(unfinished);
+                    PreparedStatement attach = copy.prepareStatement("ATTACH ? AS original")) {
+                attach.setString(1, store.path().toUri() + "?mode=ro");
+                attach.execute();
+                Sqlite.inTransaction(copy, statement -> copyTables(copy));
+            } catch (SQLException e) {
+                throw Sqlite.failure(unfinished, e);
+            }
         } catch (SQLException e) {
             throw Sqlite.failure(store, e);
         }
-        // Open the copy without a write-ahead log, so that the backup remains a single file.
-        try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
-            AuditEndTable.erase(connection);
-            markAsBackup(connection);
-        }
     }
 
-    /** Marks the database as a backup, so that the first gateway to open it assigns a new registry id. */
-    private static void markAsBackup(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA application_id = " + DatabaseFile.BACKUP);
+    /** Copies the schema and the registry's rows. VACUUM INTO would also copy the much larger audit log. */
+    private static void copyTables(Connection copy) throws SQLException {
+        String schema = " FROM original.sqlite_schema WHERE ";
+        for (String create : Sqlite.queryStrings(copy, "SELECT sql" + schema + "sql IS NOT NULL ORDER BY rowid")) {
+            Sqlite.execute(copy, create);
         }
+        for (String table : Sqlite.queryStrings(
+                copy, "SELECT quote(name)" + schema + "type = 'table' AND name NOT GLOB 'audit_*'")) {
+            Sqlite.execute(copy, "INSERT INTO main." + table + " SELECT * FROM original." + table);
+        }
+        Sqlite.execute(copy, "PRAGMA user_version = " + Sqlite.queryInt(copy, "PRAGMA original.user_version"));
+        // The first gateway that opens a file with this mark assigns a new registry id.
+        Sqlite.execute(copy, "PRAGMA application_id = " + DatabaseFile.BACKUP);
     }
 }

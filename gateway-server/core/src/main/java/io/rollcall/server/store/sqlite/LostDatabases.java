@@ -19,7 +19,9 @@ public final class LostDatabases {
      * @throws IOException if a database has been lost; the message explains what to do
      */
     public static void requireNone(GatewayConfig config, Path directory) throws IOException {
-        boolean hasAuditLog = hasAuditLog(directory.resolve("audit"));
+        boolean hasAuditLog = Files.exists(directory.resolve(AuditDatabase.HEAD_FILE))
+                || Files.exists(directory.resolve(AuditDatabase.FILE))
+                || hasAuditFiles(directory.resolve("audit"));
         if (config.isEmbedded()) {
             SqliteStore.requireNotLost(directory, hasAuditLog);
         }
@@ -31,9 +33,10 @@ public final class LostDatabases {
         }
     }
 
-    private static boolean hasAuditLog(Path auditDirectory) throws IOException {
+    /** Returns whether an earlier version has left its audit log, which consisted of files. */
+    private static boolean hasAuditFiles(Path auditDirectory) throws IOException {
         if (!Files.isDirectory(auditDirectory) || !Files.isReadable(auditDirectory)) {
-            return Files.exists(auditDirectory); // opening the audit log reports why it cannot be used
+            return Files.exists(auditDirectory);
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(auditDirectory, "audit-*")) {
             return files.iterator().hasNext();

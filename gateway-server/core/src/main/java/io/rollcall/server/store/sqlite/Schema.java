@@ -18,11 +18,14 @@ import java.util.List;
  *   ended        namespace, node id          how the node's latest sessions ended
  *   step         namespace, revision         an entry of the namespace's change log
  *   branch       namespace, first revision   a branch of the history (comparable to a PostgreSQL timeline)
- *   audit_head   (one row)                   the sequence number and hash of the last audit line at the last commit
- *   audit_lines  file, position              audit lines that the audit log file could lose if the machine crashes
+ *   audit_record id                          a record of the audit log (see the audit package)
+ *   audit_chain  name                        the state of one of the audit log's hash chains
  * </pre>
  *
  * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
+ *
+ * <p>The tables {@code audit_head} and {@code audit_lines} are no longer written. They are kept, because after a
+ * machine crash they may hold the only copy of the last lines of an earlier version's audit files.
  */
 final class Schema {
     private static final List<String> FIRST = List.of(
@@ -64,10 +67,25 @@ final class Schema {
               PRIMARY KEY (file, position)
             ) STRICT, WITHOUT ROWID""");
 
+    /** The index on chain and seq is not unique, so that a row that was tampered with cannot block all writes. */
+    static final List<String> AUDIT_TABLES = List.of(
+            """
+            CREATE TABLE audit_record (
+              id INTEGER PRIMARY KEY, chain TEXT NOT NULL, seq INTEGER NOT NULL,
+              scope TEXT NOT NULL, category TEXT, number INTEGER NOT NULL, text TEXT NOT NULL
+            ) STRICT""",
+            "CREATE INDEX audit_record_chain ON audit_record (chain, seq)",
+            "CREATE INDEX audit_record_listed ON audit_record (scope, category, number) WHERE category IS NOT NULL",
+            """
+            CREATE TABLE audit_chain (
+              name TEXT PRIMARY KEY, seq INTEGER NOT NULL, hash TEXT NOT NULL,
+              deleted_seq INTEGER NOT NULL, bytes INTEGER NOT NULL
+            ) STRICT, WITHOUT ROWID""");
+
     /** The first schema version that has the table named {@code branch}. */
     static final int WITH_BRANCHES = 2;
 
-    static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES);
+    static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES, AUDIT_TABLES);
 
     private final List<List<String>> steps;
 

@@ -6,6 +6,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -13,6 +15,11 @@ import org.sqlite.SQLiteException;
 /** Opens SQLite connections and translates SQLite errors into messages for operators. */
 final class Sqlite {
     private static final int BUSY_MILLIS = 5_000;
+    private static final int MAX_IDLE_WAL_BYTES = 16 << 20;
+
+    /** In a larger database, the integrity check skips the audit records, because reading them would delay startup. */
+    private static final int MAX_FULLY_CHECKED_BYTES = 64 << 20;
+
     private static final int PRIMARY_CODE = 0xff;
     private static final int SQLITE_READONLY = 8;
     private static final int SQLITE_IOERR = 10;
@@ -34,7 +41,37 @@ final class Sqlite {
         config.setGetGeneratedKeys(false);
         config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         config.setBusyTimeout(BUSY_MILLIS);
+        config.setJournalSizeLimit(MAX_IDLE_WAL_BYTES);
         return config.createConnection(file.url());
+    }
+
+    /**
+     * Creates a database if it is missing, or checks it without modifying it. Then connects and upgrades the schema.
+     *
+     * @throws IOException if the database cannot be used, is damaged, or was written by a newer gateway
+     */
+    static Connection openOrCreate(DatabaseFile file, Schema schema) throws IOException {
+        SqliteLibrary.require();
+        try {
+            boolean isNew = new DatabaseCreation(file).createIfMissing(schema::upgrade);
+            file.createOwnerOnly();
+            if (!isNew) {
+                try (Connection readOnly = connectReadOnly(file)) {
+                    checkIntegrity(file, readOnly);
+                    schema.requireSupported(readOnly);
+                }
+            }
+            Connection connection = connect(file);
+            try {
+                schema.upgrade(connection);
+                return connection;
+            } catch (SQLException | IOException | RuntimeException | Error e) {
+                close(connection, e);
+                throw e;
+            }
+        } catch (SQLException e) {
+            throw failure(file, e);
+        }
     }
 
     /**
@@ -119,6 +156,24 @@ final class Sqlite {
         }
     }
 
+    static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** Returns the first column of all rows. */
+    static List<String> queryStrings(Connection connection, String query) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            while (row.next()) {
+                values.add(row.getString(1));
+            }
+        }
+        return values;
+    }
+
     static int queryInt(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
@@ -128,9 +183,18 @@ final class Sqlite {
 
     /** @throws IOException if the database is corrupt or has no tables; the message explains what to do */
     static void checkIntegrity(DatabaseFile file, Connection connection) throws SQLException, IOException {
-        String result = queryString(connection, "PRAGMA quick_check(1)");
-        if (!"ok".equals(result)) {
-            throw file.damaged(result);
+        long bytes = (long) queryInt(connection, "PRAGMA page_count") * queryInt(connection, "PRAGMA page_size");
+        // The argument of quick_check is either the maximum number of errors or the name of a table.
+        List<String> arguments = bytes <= MAX_FULLY_CHECKED_BYTES
+                ? List.of("1")
+                : queryStrings(
+                        connection,
+                        "SELECT quote(name) FROM sqlite_schema WHERE type = 'table' AND name != 'audit_record'");
+        for (String argument : arguments) {
+            String result = queryString(connection, "PRAGMA quick_check(" + argument + ")");
+            if (!"ok".equals(result)) {
+                throw file.damaged(result);
+            }
         }
         if (queryInt(connection, "PRAGMA user_version") == 0) {
             throw file.damaged("it has no Rollcall tables");

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.sqlite;
 
 import io.rollcall.records.ConsoleStore;
+import io.rollcall.server.registry.Change;
 import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,33 +78,8 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      *     explains what to do
      */
     public static SqliteConsoleStore open(Path directory) throws IOException {
-        SqliteLibrary.require();
         DatabaseFile file = fileIn(directory);
-        try {
-            boolean isNew = new DatabaseCreation(file).createIfMissing(SCHEMA::upgrade);
-            file.createOwnerOnly();
-            if (!isNew) {
-                checkIntegrity(file);
-            }
-            Connection connection = Sqlite.connect(file);
-            try {
-                SCHEMA.upgrade(connection);
-                return new SqliteConsoleStore(file, connection);
-            } catch (SQLException | IOException | RuntimeException | Error e) {
-                Sqlite.close(connection, e);
-                throw e;
-            }
-        } catch (SQLException e) {
-            throw Sqlite.failure(file, e);
-        }
-    }
-
-    /** Checks the database's integrity and schema version without modifying it. */
-    private static void checkIntegrity(DatabaseFile file) throws SQLException, IOException {
-        try (Connection connection = Sqlite.connectReadOnly(file)) {
-            Sqlite.checkIntegrity(file, connection);
-            SCHEMA.requireSupported(connection);
-        }
+        return new SqliteConsoleStore(file, Sqlite.openOrCreate(file, SCHEMA));
     }
 
     /**

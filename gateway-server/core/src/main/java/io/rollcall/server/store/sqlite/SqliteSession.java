@@ -2,7 +2,6 @@ package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -28,13 +27,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One connection to the store, with its prepared statements. The tables refer to namespaces by numeric ids, which this
  * session caches. After an error, the session is discarded together with its cached state.
  */
-final class SqliteSession implements AutoCloseable {
+final class SqliteSession {
     private final Connection connection;
     private final Map<NamespaceName, Integer> numbers = new HashMap<>();
     private final PreparedStatement putNamespace;
@@ -47,12 +45,8 @@ final class SqliteSession implements AutoCloseable {
     private final PreparedStatement dropBranches;
     private final PreparedStatement sizesOfEntries;
     private final Map<NamespaceName, RetainedEntries> retained = new HashMap<>();
-    private @Nullable AuditEndTable auditEnd;
 
-    /**
-     * @param connection a connection to a database of the current schema version. Closing this session closes the
-     *     connection.
-     */
+    /** @param connection a connection to a database of the current schema version */
     SqliteSession(Connection connection) throws SQLException {
         this.connection = connection;
         putNamespace =
@@ -83,15 +77,11 @@ final class SqliteSession implements AutoCloseable {
         return connection;
     }
 
-    void commit(List<NamespaceChanges> batch, AuditEnd end) throws SQLException, IOException {
-        Sqlite.inTransaction(connection, statement -> {
-            for (NamespaceChanges changes : batch) {
-                write(changes);
-            }
-            if (!end.equals(AuditEnd.NONE)) {
-                auditEnd().write(end);
-            }
-        });
+    /** Writes a batch of changes. Must be called in a transaction. */
+    void write(List<NamespaceChanges> batch) throws SQLException, IOException {
+        for (NamespaceChanges changes : batch) {
+            write(changes);
+        }
     }
 
     /** Writes whole namespaces into an empty database. */
@@ -124,30 +114,6 @@ final class SqliteSession implements AutoCloseable {
 
     private static SessionEnd[] ended(NamespaceState state, NodeId id) {
         return state.endedSessions().of(id).toArray(SessionEnd[]::new);
-    }
-
-    /**
-     * Deletes the audit lines that an earlier gateway process stored in the database. These copies are no longer
-     * needed, because the audit log file was fsynced at startup.
-     */
-    void deleteSyncedAuditLines(AuditEnd end) throws SQLException, IOException {
-        if (!end.equals(AuditEnd.NONE) && AuditEndTable.hasLines(connection)) {
-            commit(List.of(), end);
-        }
-    }
-
-    private AuditEndTable auditEnd() throws SQLException {
-        AuditEndTable prepared = auditEnd;
-        if (prepared == null) {
-            prepared = new AuditEndTable(connection);
-            auditEnd = prepared;
-        }
-        return prepared;
-    }
-
-    /** Checks that the store is writable, with a transaction that writes a page but changes no data. */
-    void probe() throws SQLException, IOException {
-        Sqlite.inTransaction(connection, statement -> statement.execute("UPDATE registry SET id = id"));
     }
 
     private void write(NamespaceChanges changes) throws SQLException, IOException {
@@ -256,11 +222,5 @@ final class SqliteSession implements AutoCloseable {
         statement.setInt(1, number);
         statement.setLong(2, key);
         statement.executeUpdate();
-    }
-
-    /** Closes the connection, which makes SQLite checkpoint the write-ahead log if possible. */
-    @Override
-    public void close() throws SQLException {
-        connection.close();
     }
 }

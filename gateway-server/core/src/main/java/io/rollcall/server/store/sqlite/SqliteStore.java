@@ -1,7 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RegistryIds;
@@ -11,9 +10,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +21,8 @@ import org.slf4j.LoggerFactory;
  * Stores the registry in an SQLite database, {@value #FILE}. Each batch is one transaction and is durable when
  * {@link #commit} returns (write-ahead log, {@code synchronous=FULL}).
  *
- * <p>A commit first checks that the database file has not been moved or replaced, and then writes its rows through a
- * {@link SqliteSession}. A failed session is discarded and the next commit opens a new one, so the store recovers as
- * soon as the cause, such as a full disk, is fixed. The database is read only at startup, because the registry is
- * served from memory.
+ * <p>A commit writes its rows through a {@link SqliteSession}. The database also holds the audit log, which adds its
+ * records to the same transaction. The registry is read only at startup, because it is served from memory.
  *
  * <p>Not thread-safe: only one thread may use the store at a time.
  */
@@ -42,11 +39,11 @@ public final class SqliteStore implements RegistryStore {
     private static final long MIN_FREE_BYTES = 256 << 10;
 
     private final DatabaseFile file;
-    private final Object fileKey;
+    private final Database database;
     private final String registryId;
     private final long branch;
-    private final Supplier<AuditEnd> auditEnd;
-    private @Nullable SqliteSession session;
+    private Database.Committer committer;
+    private SqliteSession session;
 
     /**
      * A cached result for {@link #load}. After a crash, the integrity check reads all namespaces, and keeping them here
@@ -60,15 +57,14 @@ public final class SqliteStore implements RegistryStore {
             SqliteSession session,
             String registryId,
             long branch,
-            Supplier<AuditEnd> auditEnd,
             @Nullable Map<NamespaceName, StoredNamespace> preloaded)
             throws IOException {
         this.file = file;
-        this.fileKey = file.key();
+        this.database = new Database(file, session.connection());
         this.session = session;
         this.registryId = registryId;
         this.branch = branch;
-        this.auditEnd = auditEnd;
+        this.committer = database::commit;
         this.preloaded = preloaded;
     }
 
@@ -91,26 +87,10 @@ public final class SqliteStore implements RegistryStore {
      *     unchanged, and the message explains what to do.
      */
     public static SqliteStore open(Path directory, SecureRandom random) throws IOException {
-        return open(directory, random, () -> AuditEnd.NONE);
-    }
-
-    /**
-     * Like {@link #open(Path, SecureRandom)}, but also stores the tail of the audit log.
-     *
-     * @param auditEnd supplies the tail of the audit log. The supplier is called for each commit, after the audit lines
-     *     of that commit have been written.
-     */
-    public static SqliteStore open(Path directory, SecureRandom random, Supplier<AuditEnd> auditEnd)
-            throws IOException {
-        return open(directory, random, Schema.current(), auditEnd);
+        return open(directory, random, Schema.current());
     }
 
     static SqliteStore open(Path directory, SecureRandom random, Schema schema) throws IOException {
-        return open(directory, random, schema, () -> AuditEnd.NONE);
-    }
-
-    private static SqliteStore open(Path directory, SecureRandom random, Schema schema, Supplier<AuditEnd> auditEnd)
-            throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = DatabaseFile.in(directory);
         try {
@@ -132,9 +112,8 @@ public final class SqliteStore implements RegistryStore {
                     session.assignInitialBranches(random);
                     preloaded = null; // the migration above has made the preloaded namespaces stale
                 }
-                session.deleteSyncedAuditLines(auditEnd.get());
                 log.info("{} the store {} with registry id {}", isNew ? "created" : "opened", file.path(), registryId);
-                return new SqliteStore(file, session, registryId, RegistryIds.newBranch(random), auditEnd, preloaded);
+                return new SqliteStore(file, session, registryId, RegistryIds.newBranch(random), preloaded);
             } catch (SQLException | IOException | RuntimeException | Error e) {
                 Sqlite.close(connection, e);
                 throw e;
@@ -144,29 +123,14 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    /**
-     * Returns the audit log tail stored in the given directory, or {@link AuditEnd#NONE} if there is no store. Does not
-     * modify the store.
-     *
-     * @param directory the data directory, which the caller must have locked
-     * @throws IOException under the same conditions as {@link #open}
-     */
-    public static AuditEnd auditEnd(Path directory) throws IOException {
-        SqliteLibrary.require();
-        DatabaseFile file = DatabaseFile.in(directory);
-        file.inspect();
-        if (!file.exists()) {
-            return AuditEnd.NONE;
-        }
-        try (Connection connection = Sqlite.connectReadOnly(file)) {
-            return Sqlite.queryInt(connection, "PRAGMA application_id") == DatabaseFile.LIVE
-                    ? AuditEndTable.read(connection)
-                    : AuditEnd.NONE; // a backup contains no audit log tail
-        } catch (SQLException e) {
-            // Fail instead of returning NONE. The store may hold audit lines that must be restored to the log file
-            // before new lines are appended.
-            throw Sqlite.failure(file, e);
-        }
+    /** Returns the store's database, which the audit log shares. Unlike the store, it is thread-safe. */
+    public Database database() {
+        return database;
+    }
+
+    /** Makes each commit run through the given committer, which must use {@link #database}. */
+    public void commitThrough(Database.Committer newCommitter) {
+        committer = newCommitter;
     }
 
     /**
@@ -217,18 +181,18 @@ public final class SqliteStore implements RegistryStore {
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
         Map<NamespaceName, StoredNamespace> cached = preloaded;
         preloaded = null;
-        try {
-            return cached != null ? cached : read(file, session().connection());
-        } catch (SQLException e) {
-            throw Sqlite.failure(file, e);
+        if (cached != null) {
+            return cached;
         }
+        Map<NamespaceName, StoredNamespace> loaded = new LinkedHashMap<>();
+        database.use(connection -> loaded.putAll(read(file, connection)));
+        return loaded;
     }
 
     @Override
     public void commit(List<NamespaceChanges> batch) throws IOException {
         preloaded = null;
-        AuditEnd end = auditEnd.get();
-        attempt(usable -> usable.commit(batch, end));
+        committer.commit(connection -> session(connection).write(batch));
     }
 
     @Override
@@ -238,62 +202,20 @@ public final class SqliteStore implements RegistryStore {
             throw new IOException(
                     file.path() + " is on a full disk (" + freeBytes + " bytes free); make more disk space available");
         }
-        attempt(SqliteSession::probe);
+        // This statement writes a page, but changes no data.
+        database.commit(connection -> Sqlite.execute(connection, "UPDATE registry SET id = id"));
     }
 
-    private interface Attempt {
-        void run(SqliteSession session) throws SQLException, IOException;
-    }
-
-    private void attempt(Attempt attempt) throws IOException {
-        try {
-            requireSameFile();
-            attempt.run(session());
-        } catch (SQLException e) {
-            dropSession();
-            throw Sqlite.failure(file, e);
-        } catch (IOException | RuntimeException | Error e) {
-            dropSession();
-            throw e;
+    private SqliteSession session(Connection connection) throws SQLException {
+        if (session.connection() != connection) {
+            session = new SqliteSession(connection);
         }
-    }
-
-    /**
-     * Fails if the database file was moved, deleted or replaced. Without this check, SQLite would keep writing to the
-     * old file, and the changes would be lost at the next restart.
-     */
-    private void requireSameFile() throws IOException {
-        if (!Files.exists(file.path()) || !file.key().equals(fileKey)) {
-            throw new IOException(
-                    file.path() + " was moved, deleted or replaced while the gateway was running; restart the"
-                            + " gateway now. In the future, stop the gateway before you change this file");
-        }
-    }
-
-    private SqliteSession session() throws SQLException {
-        SqliteSession usable = session;
-        if (usable == null) {
-            usable = new SqliteSession(Sqlite.connect(file));
-            session = usable;
-        }
-        return usable;
-    }
-
-    private void dropSession() {
-        SqliteSession failed = session;
-        session = null;
-        if (failed != null) {
-            try {
-                failed.close();
-            } catch (SQLException e) {
-                log.warn("could not close a failed connection to {}", file.path(), e);
-            }
-        }
+        return session;
     }
 
     /** Closes the store and checkpoints the write-ahead log, which leaves a single file. */
     @Override
     public void close() {
-        dropSession();
+        database.close();
     }
 }

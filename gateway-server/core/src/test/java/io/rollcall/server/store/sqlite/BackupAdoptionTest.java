@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
-import io.rollcall.server.registry.AuditEnd;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -125,10 +124,8 @@ class BackupAdoptionTest {
         Path directory = restored(copy, "adopted in its log");
         try (Connection connection = Sqlite.connect(DatabaseFile.in(directory))) {
             Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, id));
-            try (SqliteSession session = new SqliteSession(connection)) {
-                session.commit(List.of(changes), AuditEnd.NONE);
-                return copyAsIfKilled(directory, "left by an earlier build");
-            }
+            Sqlite.inTransaction(connection, statement -> new SqliteSession(connection).write(List.of(changes)));
+            return copyAsIfKilled(directory, "left by an earlier build");
         }
     }
 

@@ -1,0 +1,212 @@
+package io.rollcall.server.audit;
+
+import io.rollcall.server.audit.AuditEvent.Category;
+import io.rollcall.server.store.sqlite.AuditDatabase;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.Predicate;
+
+/**
+ * Reads the audit tables, also while a gateway writes to them. Every query is short, because SQLite cannot reuse its
+ * write-ahead log while a query is open. Long scans therefore consist of many queries, between which retention may
+ * delete records.
+ *
+ * <p>Thread-safe. Concurrent queries use separate connections, so one tenant's query never waits for another's (I1).
+ */
+public final class AuditReader implements AutoCloseable {
+    private static final int MAX_IDLE_CONNECTIONS = 3;
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+
+    private static final String SELECT_ROWS = "SELECT id, seq, text FROM audit_record ";
+    private static final String IN_SCOPES = "scope IN " + Queries.LIST + " AND category IN " + Queries.LIST;
+
+    /** Finds the distinct scopes with one index lookup each, instead of scanning the index. */
+    private static final String SELECT_SCOPES = """
+            WITH RECURSIVE found (name) AS (
+              SELECT min(scope) FROM audit_record WHERE category IS NOT NULL
+              UNION ALL
+              SELECT (SELECT min(scope) FROM audit_record WHERE category IS NOT NULL AND scope > name)
+              FROM found WHERE name IS NOT NULL
+            ) SELECT name FROM found WHERE name IS NOT NULL""";
+
+    /** SQLite reads each scope's part of the index only until its entries are too old to be in the result. */
+    static final String SELECT_LISTED = "SELECT id, seq, text, scope, category, number FROM audit_record WHERE id IN"
+            + " (SELECT id FROM audit_record WHERE " + IN_SCOPES + " AND number <= ? AND (number < ? OR scope < ?)"
+            + " ORDER BY number DESC, scope DESC LIMIT ?)";
+
+    static final String SELECT_OLDEST = "SELECT min(number) FROM audit_record WHERE " + IN_SCOPES;
+
+    /** Subtracts the pages of all other tables from the pages in use, which avoids reading the audit tables. */
+    private static final String SELECT_DISK_BYTES = """
+            SELECT (page_count - freelist_count) * page_size - (
+              SELECT total((SELECT pgsize FROM dbstat WHERE name = other.name AND aggregate = TRUE))
+              FROM sqlite_schema AS other WHERE tbl_name NOT IN ('audit_record', 'audit_chain')
+            ) FROM pragma_page_count, pragma_freelist_count, pragma_page_size""";
+
+    private final Path database;
+    private final BlockingQueue<Connection> idle = new ArrayBlockingQueue<>(MAX_IDLE_CONNECTIONS);
+    private volatile boolean isClosed;
+
+    AuditReader(Path database) {
+        this.database = database;
+    }
+
+    /** A stored record, whose text may have been tampered with. */
+    record Row(long id, long seq, String text) {
+        private static Row of(ResultSet row) throws SQLException {
+            return new Row(row.getLong(1), row.getLong(2), row.getString(3));
+        }
+    }
+
+    /**
+     * A record that is listed on the Events page.
+     *
+     * @param scope the namespace whose users may see the record, or {@link AuditEvent#GATEWAY_SCOPE}
+     * @param number the record's time in microseconds, raised if necessary to be unique within the scope
+     * @param text the record as JSON
+     */
+    public record ListedRecord(long id, long seq, String text, String scope, Category category, long number) {
+        private static ListedRecord of(ResultSet row) throws SQLException {
+            Category category = Category.valueOf(row.getString(5));
+            return new ListedRecord(
+                    row.getLong(1), row.getLong(2), row.getString(3), row.getString(4), category, row.getLong(6));
+        }
+    }
+
+    /** Receives stored records. No query is open during a call, so the consumer may block. */
+    interface RowConsumer {
+        void accept(Row row) throws IOException;
+    }
+
+    /** Passes all records after the given ID to the consumer in order, including those that are added meanwhile. */
+    void forEachAfter(long id, RowConsumer consumer) throws IOException {
+        for (long last = id; ; ) {
+            SizeLimit limit = new SizeLimit();
+            for (Row row : rows(SELECT_ROWS + "WHERE id > ? ORDER BY id", Row::of, limit, last)) {
+                consumer.accept(row);
+                last = row.id();
+            }
+            if (limit.bytes < MAX_BATCH_BYTES) {
+                return;
+            }
+        }
+    }
+
+    /** Stops a query once its rows have reached the size of a batch. */
+    private static final class SizeLimit implements Predicate<Row> {
+        private long bytes;
+
+        @Override
+        public boolean test(Row row) {
+            bytes += row.text().length();
+            return bytes >= MAX_BATCH_BYTES;
+        }
+    }
+
+    /** Returns one batch of the log's last records, newest first. */
+    List<Row> newest() throws IOException {
+        return rows(SELECT_ROWS + "ORDER BY id DESC", Row::of, new SizeLimit());
+    }
+
+    /** Returns at most one batch of a chain's first records, oldest first. */
+    List<Row> oldest(String chain, int limit) throws IOException {
+        return rows(SELECT_ROWS + "WHERE chain = ? ORDER BY seq LIMIT ?", Row::of, new SizeLimit(), chain, limit);
+    }
+
+    /** Returns the record with the given head, or empty if that record is missing or was modified. */
+    Optional<AuditRecord> find(String chain, ChainHead head) throws IOException {
+        return rows(SELECT_ROWS + "WHERE chain = ? AND seq = ?", Row::of, row -> true, chain, head.seq()).stream()
+                .flatMap(row -> AuditRecord.parse(row.text()).stream())
+                .filter(record -> record.head().equals(head) && record.isHashValid())
+                .findFirst();
+    }
+
+    Map<String, Chain> chains() throws IOException {
+        return read(Chain::readAll);
+    }
+
+    long lastId() throws IOException {
+        return read(connection -> Queries.number(connection, "SELECT max(id) FROM audit_record"));
+    }
+
+    /** Returns the disk space that the audit tables and their indexes occupy. Reads all other tables. */
+    long diskBytes() throws IOException {
+        return read(connection -> Queries.number(connection, SELECT_DISK_BYTES));
+    }
+
+    /** Returns the scopes that have listed records. */
+    public List<String> scopes() throws IOException {
+        return rows(SELECT_SCOPES, row -> row.getString(1), row -> false);
+    }
+
+    /**
+     * Returns the newest listed records that precede a position, ordered by descending number and scope. The cost
+     * depends on the limit and on the number of scopes, but not on the size of the log.
+     */
+    public List<ListedRecord> listedBefore(
+            long number, String scope, Collection<String> scopes, Set<Category> categories, int limit)
+            throws IOException {
+        List<ListedRecord> found =
+                rows(SELECT_LISTED, ListedRecord::of, row -> false, scopes, categories, number, number, scope, limit);
+        found.sort(Comparator.comparingLong(ListedRecord::number)
+                .thenComparing(ListedRecord::scope)
+                .reversed());
+        return found;
+    }
+
+    /** Returns the number of the oldest listed record in the scopes, or 0 if there is none. */
+    public long oldestListed(Collection<String> scopes) throws IOException {
+        return read(connection -> Queries.number(connection, SELECT_OLDEST, scopes, EnumSet.allOf(Category.class)));
+    }
+
+    private <T> List<T> rows(String sql, Queries.RowMapper<T> mapper, Predicate<T> isLast, Object... parameters)
+            throws IOException {
+        return read(connection -> Queries.rows(connection, sql, mapper, isLast, parameters));
+    }
+
+    private interface Query<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    private <T> T read(Query<T> query) throws IOException {
+        try {
+            Connection pooled = idle.poll();
+            Connection connection = pooled == null ? AuditDatabase.connectReadOnly(database) : pooled;
+            try {
+                return query.run(connection);
+            } finally {
+                if (!idle.offer(connection)) {
+                    connection.close();
+                } else if (isClosed) {
+                    close();
+                }
+            }
+        } catch (SQLException e) {
+            throw new IOException("the audit log in " + database + " cannot be read (" + e.getMessage() + ")", e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        try {
+            for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
+                connection.close();
+            }
+        } catch (SQLException e) {
+            throw new IOException("a connection to " + database + " cannot be closed", e);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.rollcall.server.console.events;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Produces English sentences that describe the registry changes in one audit event. The input is the {@code changes}
+ * field of its record.
+ */
+final class ChangeDescriber {
+    /**
+     * The maximum number of node IDs that a sentence lists. If a change affects more nodes than this, the sentence
+     * gives only the number of nodes, such as "40 nodes".
+     */
+    private static final int MAX_LISTED_NODES = 5;
+
+    private final List<Clause> clauses;
+
+    /**
+     * A statement about some nodes or about the whole cluster.
+     *
+     * @param nodes the IDs of the nodes that are the subject, or empty if the subject is the cluster
+     * @param predicate the rest of the statement in the past tense, such as "became the leader"
+     */
+    private record Clause(List<String> nodes, String predicate) {
+        static Clause ofNode(Object node, String predicate) {
+            return new Clause(List.of(String.valueOf(node)), predicate);
+        }
+
+        static Clause ofCluster(String predicate) {
+            return new Clause(List.of(), predicate);
+        }
+
+        String text() {
+            if (nodes.size() <= 1) {
+                return (nodes.isEmpty() ? "the cluster" : "node " + nodes.get(0)) + " " + predicate;
+            }
+            // The subject is plural, so change "was" to "were". All other past-tense verbs are the same in the singular
+            // and plural.
+            return (nodes.size() > MAX_LISTED_NODES ? nodes.size() + " nodes" : "nodes " + enumerate(nodes)) + " "
+                    + predicate.replace("was ", "were ");
+        }
+    }
+
+    /**
+     * @param method the name of the gRPC method that caused the changes, or empty if no request caused them
+     * @param changes one map of fields for each change, in order
+     */
+    ChangeDescriber(String method, List<?> changes) {
+        clauses = changes.stream()
+                .map(change -> clause(method, (Map<?, ?>) change))
+                .toList();
+    }
+
+    /** Returns one sentence for each change. */
+    List<String> descriptions() {
+        return clauses.stream().map(Clause::text).toList();
+    }
+
+    /**
+     * Returns a single sentence that summarizes all changes, such as "node 3 registered and became the leader". Nodes
+     * that had the same change are listed together.
+     */
+    String summary() {
+        Map<String, List<String>> nodesByPredicate = new LinkedHashMap<>();
+        for (Clause clause : clauses) {
+            nodesByPredicate
+                    .computeIfAbsent(clause.predicate(), key -> new ArrayList<>())
+                    .addAll(clause.nodes());
+        }
+        Map<List<String>, List<String>> predicatesByNodes = new LinkedHashMap<>();
+        nodesByPredicate.forEach((predicate, nodes) -> predicatesByNodes
+                .computeIfAbsent(nodes.stream().distinct().toList(), key -> new ArrayList<>())
+                .add(predicate));
+        return predicatesByNodes.entrySet().stream()
+                .map(entry -> new Clause(entry.getKey(), enumerate(entry.getValue())).text())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Joins items as in "a, b and c". */
+    private static String enumerate(List<String> items) {
+        int last = items.size() - 1;
+        return last == 0 ? items.get(0) : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
+    }
+
+    private static Clause clause(String method, Map<?, ?> fields) {
+        if (fields.containsKey("node")) {
+            return Clause.ofNode(fields.get("node"), statusChange(method, String.valueOf(fields.get("status"))));
+        }
+        return fields.containsKey("term") ? leader(fields) : bootstrap(fields);
+    }
+
+    private static String statusChange(String method, String status) {
+        return switch (status) {
+            case "active" -> method.equals("RegisterNode") ? "registered" : "became active again";
+            case "suspected" -> "was suspected (missed heartbeats)";
+            case "failed" -> "failed (lease expired)";
+            case "removed" -> method.equals("RemoveNode") ? "was removed" : "was dropped from the node list";
+            default -> "became " + status;
+        };
+    }
+
+    private static Clause leader(Map<?, ?> fields) {
+        String term = String.valueOf(fields.get("term"));
+        String inTerm = term.equals("0") ? "" : " in term " + term;
+        if (fields.containsKey("conflict_with")) {
+            return Clause.ofNode(fields.get("conflict_with"), "was reported as a second leader" + inTerm);
+        }
+        return fields.containsKey("leader")
+                ? Clause.ofNode(fields.get("leader"), "became the leader" + inTerm)
+                : Clause.ofCluster("was left without a leader" + inTerm);
+    }
+
+    private static Clause bootstrap(Map<?, ?> fields) {
+        String epoch = "epoch " + fields.get("epoch");
+        if (!fields.containsKey("bootstrap_node")) {
+            return Clause.ofCluster("began waiting for a bootstrap node in " + epoch);
+        }
+        return Boolean.TRUE.equals(fields.get("confirmed"))
+                ? Clause.ofCluster("was bootstrapped in " + epoch)
+                : Clause.ofNode(fields.get("bootstrap_node"), "was chosen as the bootstrap node for " + epoch);
+    }
+}

@@ -1,0 +1,136 @@
+package io.rollcall.server.console.events;
+
+import io.rollcall.adminui.ConsoleAudit;
+import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.error.Refusal;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The advice that the console displays for each refusal reason. */
+final class Remedies {
+    private static final Map<String, String> BY_REASON = new HashMap<>();
+
+    static {
+        for (Refusal reason : Refusal.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        for (ConsoleAudit.RefusalReason reason : ConsoleAudit.RefusalReason.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        BY_REASON.put(
+                "CONFIGURATION_INVALID",
+                "fix the configuration files; until then, the gateway uses their last valid versions");
+        BY_REASON.put("REQUEST_REJECTED", "correct the request as described in this event's error message");
+    }
+
+    private Remedies() {}
+
+    /** Returns the remedy for a reason code from the audit log, or an empty string if the code is unknown. */
+    static String of(String reason) {
+        return BY_REASON.getOrDefault(reason, "");
+    }
+
+    private static String of(Refusal reason) {
+        return switch (reason) {
+            case CERTIFICATE_REQUIRED -> "give the node a valid certificate";
+            case TOKEN_MISSING -> "configure the client to send its token in the header 'authorization: Bearer …'";
+            case TOKEN_MALFORMED ->
+                "check that the client sends the token exactly as it was issued, with no line breaks";
+            case TOKEN_EXPIRED -> "issue a new token; if new tokens are also refused, check the issuer's clock";
+            case TOKEN_INVALID ->
+                "get a new token from the namespace's issuer, signed with a key in the current JWKS;"
+                        + " if the token's key is missing from the JWKS by mistake, add the key";
+            case TOKEN_UNBOUND -> "issue a token that is bound to the node's current certificate (cnf.x5t#S256)";
+            case CREDENTIAL_REVOKED -> "issue a new certificate and token if the caller should regain access";
+            case KEYS_UNAVAILABLE -> "check that the gateway can reach the namespace's JWKS URL";
+            case METHOD_UNKNOWN -> "use a client that is compatible with this gateway version";
+            case NOT_PERMITTED -> "a node may act only on itself; use operator credentials to manage other nodes";
+            case BAD_FIELD, BAD_MESSAGE -> "correct the request field that the error message names";
+            case SESSION_ENDED -> "register the node again with a new incarnation";
+            case NODES_RUNNING -> "stop the nodes before resetting the bootstrap state, or force the reset";
+            case EPOCH_MISMATCH -> "the namespace's bootstrap state was already reset; check the current epoch";
+            case TOO_MANY_NODES -> "remove unused nodes, or raise quota-nodes";
+            case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or raise quota-node-ids";
+            case TOO_MUCH_METADATA -> "register nodes with less metadata, or raise quota-metadata";
+            case TOO_MANY_CONNECTIONS ->
+                "use one connection per client, or raise quota-connections (per namespace)"
+                        + " or max-connections (per gateway)";
+            case TOO_MANY_CALLS -> "fix the client that leaves calls open, or raise quota-calls";
+            case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or raise quota-call-memory";
+            case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or raise quota-watchers";
+            case RESPONSE_BUFFER_FULL, REQUEST_BUFFER_FULL ->
+                "fix the client that reads or sends too slowly, or raise quota-buffered-bytes";
+            case RATE_EXCEEDED ->
+                "make the client wait for the returned retry delay, or raise quota-read-rate,"
+                        + " quota-write-rate or quota-node-write-rate";
+            case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-buffered-bytes";
+            case STORE_UNAVAILABLE, AUDIT_UNAVAILABLE -> "check the overview page for storage alarms";
+            case NOT_READY -> "retry later; if the error persists, check the overview page for storage alarms";
+            case NOT_OWNER ->
+                "no action needed; a client that is configured with several gateways switches to the"
+                        + " one that owns the namespace";
+            case SHUTTING_DOWN -> "no action needed; clients reconnect automatically";
+            case INTERNAL -> "search the gateway log for the incident number, and report the bug";
+        };
+    }
+
+    private static String of(HandshakeFailure.Reason reason) {
+        return switch (reason) {
+            case CERTIFICATE_MISSING -> "configure the client with its certificate and key";
+            case CERTIFICATE_UNREADABLE -> "reissue the certificate, because the gateway cannot parse it";
+            case CERTIFICATE_UNSUPPORTED -> "reissue the certificate for an ECDSA P-256, ECDSA P-384 or RSA key";
+            case CERTIFICATE_PROFILE ->
+                "issue a non-CA certificate with exactly one SPIFFE ID and the digitalSignature key usage";
+            case CERTIFICATE_ORDER ->
+                "put the node's own certificate first in the certificate file, before any CA certificate";
+            case CERTIFICATE_CHAIN_TOO_LONG ->
+                "send only the node's certificate and the intermediates that lead to its CA";
+            case NAMESPACE_UNKNOWN -> "configure the namespace, or correct the namespace name in the certificate";
+            case CERTIFICATE_UNTRUSTED ->
+                "issue a certificate from a CA in the namespace's trust bundle;"
+                        + " if the certificate's CA is missing from the bundle by mistake, add the CA";
+            case CERTIFICATE_EXPIRED -> "renew the expired certificate";
+            case CERTIFICATE_NOT_YET_VALID -> "check the clocks of the issuer and of the gateway";
+            case CERTIFICATE_REVOKED ->
+                "if the caller should regain access, issue a new certificate from a CA that is not revoked";
+            case CERTIFICATE_BLOCKED ->
+                "if the caller should regain access, unblock the certificate on the Security page,"
+                        + " or issue a new certificate";
+            case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
+            case CERTIFICATE_WEAK -> "reissue the certificate with a longer key, and sign it using SHA-256 or stronger";
+            case GATEWAY_UNTRUSTED -> "configure the client to trust the CA that issued the gateway's certificate";
+            case PEER_ALERT -> "check the client's log to find out why the client aborted the handshake";
+            case PLAINTEXT -> "configure the client to use TLS, and configure any proxies for TLS passthrough";
+            case PROXY_HEADER ->
+                "configure the load balancer to send the PROXY protocol header, or correct the"
+                        + " addresses in the proxy-protocol-from setting";
+            case MESSAGE_TOO_LARGE -> "shorten the client's certificate chain, or raise max-certificate-chain-size";
+            case PROTOCOL_VERSION, NO_SHARED_CIPHER -> "use a client library that supports TLS 1.2 or later";
+            case NO_HTTP2 -> "use a gRPC client; point browsers and probes at the console port";
+            case TIMEOUT, CLOSED ->
+                "check the network between the client and the gateway; no action is needed if the"
+                        + " client is a port scanner or a health check";
+            case OTHER -> "see the gateway log for details";
+        };
+    }
+
+    private static String of(ConsoleAudit.RefusalReason reason) {
+        return switch (reason) {
+            case WRONG_PASSWORD -> "ask the user whether they tried to sign in; if not, investigate the source address";
+            case PASSWORD_EXPIRED -> "reset the user's password if the user should have access";
+            case TOO_MANY_ATTEMPTS, TOO_BUSY -> "wait for the time shown on the sign-in page";
+            case OIDC_REFUSED -> "check the OIDC provider's log and the gateway's oidc-* settings";
+            case NO_ROLE -> "assign a role to one of the user's groups (oidc-roles) if the user should have access";
+            case UNKNOWN_TOKEN -> "create a new API token if the client should have access";
+            case CROSS_ORIGIN, CSRF_TOKEN_MISMATCH ->
+                "reload the console page; if the user did not make this request, find out which website sent it";
+            case FORBIDDEN -> "give the user a higher role if the user should have access";
+            case TOO_MANY_ACTIONS ->
+                "wait ten minutes; if the user did not make these requests, reset the user's password";
+            case FAILED -> "see the gateway log for details";
+        };
+    }
+}

@@ -1,0 +1,49 @@
+package io.rollcall.server.store.sqlite;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Opens the database that holds the audit log. With the embedded store, that is the registry's database. With any other
+ * store, it is {@value #FILE}, which has only the audit tables.
+ */
+public final class AuditDatabase {
+    /** The name of the separate audit database in the gateway's data directory. */
+    public static final String FILE = "audit.db";
+
+    /** The name of the file in the data directory that identifies the audit log's database and latest checkpoint. */
+    public static final String HEAD_FILE = "audit.head";
+
+    private static final Schema SCHEMA = new Schema(List.of(Schema.AUDIT_TABLES));
+
+    private AuditDatabase() {}
+
+    /**
+     * Opens {@value #FILE}, or creates it if there is none.
+     *
+     * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
+     * @throws IOException if the database cannot be used, is damaged, or was written by a newer gateway; the message
+     *     explains what to do
+     */
+    public static Database open(Path directory) throws IOException {
+        DatabaseFile file = new DatabaseFile(
+                DatabaseFile.resolve(directory, FILE), "restart the gateway, which then starts a new audit log");
+        Connection connection = Sqlite.openOrCreate(file, SCHEMA);
+        return new Database(file, connection);
+    }
+
+    /** Opens a read-only connection to either database. A gateway may be writing to the database concurrently. */
+    public static Connection connectReadOnly(Path path) throws SQLException, IOException {
+        SqliteLibrary.require();
+        DatabaseFile file = new DatabaseFile(path.toRealPath());
+        // Even a reader must create SQLite's working files, unless the database is opened as immutable.
+        boolean isReadOnlyCopy = !Files.exists(file.walPath())
+                && !Files.isWritable(Objects.requireNonNull(file.path().getParent()));
+        return isReadOnlyCopy ? Sqlite.connectReadOnlyWithoutWal(file) : Sqlite.connectReadOnly(file);
+    }
+}
