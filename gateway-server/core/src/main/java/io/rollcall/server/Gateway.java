@@ -211,7 +211,7 @@ public final class Gateway implements AutoCloseable {
                 config.get(Setting.AUDIT_MAX_SIZE),
                 config.get(Setting.AUDIT_STDOUT));
         audit = lifecycle.register(
-                Audit.open(dataDir, embedded, auditSettings, clock, ticker::read, Version.current(), alarms));
+                Audit.open(dataDir, embedded, auditSettings, clock, ticker, Version.current(), alarms));
         audit.onEvent(consoleChanges::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
         threads = lifecycle.register(new SharedExecutors(watchdog));

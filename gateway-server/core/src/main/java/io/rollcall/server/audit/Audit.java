@@ -1,5 +1,6 @@
 package io.rollcall.server.audit;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.api.xds.NackListener;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.auth.IdentityListener;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,18 +76,12 @@ public final class Audit implements AutoCloseable {
     private @Nullable AuditStream stream;
 
     /** Opens the database, but writes nothing and starts no thread. */
-    Audit(
-            Path dataDir,
-            @Nullable SqliteStore store,
-            AuditSettings settings,
-            Clock clock,
-            LongSupplier nanos,
-            Alarms alarms)
+    Audit(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Clock clock, Ticker ticker, Alarms alarms)
             throws IOException {
         Database database = store == null ? AuditDatabase.open(dataDir) : store.database();
         String name = store == null ? AuditDatabase.FILE : SqliteStore.FILE;
         this.ownDatabase = store == null ? database : null;
-        this.limiter = new AuditRateLimiter(clock, nanos);
+        this.limiter = new AuditRateLimiter(clock, ticker);
         this.trail = new AuditTrail(database, limiter, alarms, clock);
         this.reader = new AuditReader(database.path());
         this.checkpoints = new Checkpoints(dataDir, name, trail, reader, alarms, clock);
@@ -107,7 +101,7 @@ public final class Audit implements AutoCloseable {
      * @param store the embedded store, whose database then holds the log; empty with any other store. It must be closed
      *     after the log.
      * @param clock the wall clock, for timestamps
-     * @param nanos the monotonic clock, for rate limits
+     * @param ticker the monotonic clock, for rate limits
      * @param version the gateway's version
      * @throws IOException if the log cannot be written; the message includes a remedy
      */
@@ -116,11 +110,11 @@ public final class Audit implements AutoCloseable {
             Optional<SqliteStore> store,
             AuditSettings settings,
             Clock clock,
-            LongSupplier nanos,
+            Ticker ticker,
             String version,
             Alarms alarms)
             throws IOException {
-        Audit audit = new Audit(dataDir, store.orElse(null), settings, clock, nanos, alarms);
+        Audit audit = new Audit(dataDir, store.orElse(null), settings, clock, ticker, alarms);
         try {
             if (settings.isStreamed()) {
                 audit.stream = new AuditStream(audit.reader, System.out, dataDir, CLOSE_TIMEOUT);

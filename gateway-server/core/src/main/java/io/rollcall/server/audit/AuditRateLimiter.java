@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +28,12 @@ public final class AuditRateLimiter {
     private final Map<Key, Limit> limits = new ConcurrentHashMap<>();
     private final RegistrationSummarizer registrations;
     private final Clock clock;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
-    AuditRateLimiter(Clock clock, LongSupplier nanos) {
-        this.registrations = new RegistrationSummarizer(clock, nanos);
+    AuditRateLimiter(Clock clock, Ticker ticker) {
+        this.registrations = new RegistrationSummarizer(clock, ticker);
         this.clock = clock;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     /**
@@ -86,9 +85,9 @@ public final class AuditRateLimiter {
     /** Like the method above, but with a separate bucket for the given caller, who must have been authenticated. */
     public boolean tryAcquire(
             Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
-        long now = nanos.getAsLong();
-        Limit limit = limits.computeIfAbsent(
-                new Key(kind, namespace, reason, caller), key -> new Limit(budget, nanos::getAsLong));
+        long now = ticker.read();
+        Limit limit =
+                limits.computeIfAbsent(new Key(kind, namespace, reason, caller), key -> new Limit(budget, ticker));
         if (limit.bucket.tryConsume(1)) {
             return true;
         }
@@ -115,7 +114,7 @@ public final class AuditRateLimiter {
     }
 
     private List<AuditEvent> drain(boolean includeUnfinished) {
-        long now = nanos.getAsLong();
+        long now = ticker.read();
         List<AuditEvent> summaries = new ArrayList<>();
         limits.forEach((key, limit) -> {
             synchronized (limit) {

@@ -1,5 +1,6 @@
 package io.rollcall.server.audit;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 /**
  * Combines a node's repeated registrations into summary lines, so that a node that registers constantly cannot flood
@@ -33,11 +33,11 @@ final class RegistrationSummarizer {
 
     private final Map<Key, Window> windows = new ConcurrentHashMap<>();
     private final Clock clock;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
-    RegistrationSummarizer(Clock clock, LongSupplier nanos) {
+    RegistrationSummarizer(Clock clock, Ticker ticker) {
         this.clock = clock;
-        this.nanos = nanos;
+        this.ticker = ticker;
     }
 
     private record Key(NamespaceName namespace, int node) {}
@@ -68,7 +68,7 @@ final class RegistrationSummarizer {
         boolean[] isFirst = new boolean[1];
         windows.computeIfAbsent(key(outcome, changed), absent -> {
             isFirst[0] = true;
-            return new Window(nanos.getAsLong());
+            return new Window(ticker.read());
         });
         return isFirst[0];
     }
@@ -76,7 +76,7 @@ final class RegistrationSummarizer {
     void add(CommandOutcome outcome) {
         Change.NodeChanged changed = changed(outcome);
         windows.compute(key(outcome, changed), (key, present) -> {
-            Window window = present == null ? new Window(nanos.getAsLong()) : present;
+            Window window = present == null ? new Window(ticker.read()) : present;
             window.firstRevision = window.count++ == 0 ? changed.revision() : window.firstRevision;
             window.lastRevision = changed.revision();
             window.lastIncarnation = changed.node().session().incarnation().number();
@@ -98,7 +98,7 @@ final class RegistrationSummarizer {
 
     /** Stops tracking each node whose time window has ended, and returns the summary events for those nodes. */
     List<AuditEvent> drainDue() {
-        return drainUpTo(nanos.getAsLong() - WINDOW_NANOS);
+        return drainUpTo(ticker.read() - WINDOW_NANOS);
     }
 
     /**
@@ -106,7 +106,7 @@ final class RegistrationSummarizer {
      * shutdown.
      */
     List<AuditEvent> drainAll() {
-        return drainUpTo(nanos.getAsLong());
+        return drainUpTo(ticker.read());
     }
 
     private List<AuditEvent> drainUpTo(long latest) {

@@ -81,7 +81,7 @@ public final class LeaseRenewer {
     }
 
     /**
-     * Like {@link #renew}, but for a request that has already been routed to the owner and must not be forwarded again.
+     * Like {@link #renew}, but never forwards the request, because it has already been routed to the owner.
      * The future fails if this gateway is not the owner. A deferred value may be delivered on the registry's writer
      * thread.
      */

@@ -19,7 +19,7 @@ class AuditRateLimiterTest {
 
     private final TestTicker ticker =
             new TestTicker(Long.MAX_VALUE - 5); // start near the maximum to test clock overflow
-    private final AuditRateLimiter limiter = new AuditRateLimiter(new TestClock(TestLog.NOON), ticker::read);
+    private final AuditRateLimiter limiter = new AuditRateLimiter(new TestClock(TestLog.NOON), ticker);
 
     private int lines(int times, @Nullable NamespaceName namespace, String reason) {
         int lines = 0;

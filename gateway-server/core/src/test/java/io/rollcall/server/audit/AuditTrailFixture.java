@@ -31,7 +31,7 @@ public abstract class AuditTrailFixture {
 
     @BeforeEach
     protected void openLog() throws Exception {
-        log = TestLog.open(temp, clock, ticker::read);
+        log = TestLog.open(temp, clock, ticker);
         trail = log.audit.trail();
         limiter = log.audit.limiter();
     }

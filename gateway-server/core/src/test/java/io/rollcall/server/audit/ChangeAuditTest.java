@@ -269,7 +269,7 @@ class ChangeAuditTest extends AuditTrailFixture {
         for (int i = 0; i < 2_000; i++) {
             many.add(new NamespaceName("tenant-" + i));
         }
-        try (TestLog other = TestLog.open(temp.resolve("other"), clock, ticker::read);
+        try (TestLog other = TestLog.open(temp.resolve("other"), clock, ticker);
                 Registry otherRegistry = Registry.open(
                         new FakeRegistryStore(),
                         other.audit.changes(),

@@ -2,6 +2,7 @@ package io.rollcall.server.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,18 +39,18 @@ public final class TestLog implements AutoCloseable {
     private final Path database;
     private final Clock clock;
 
-    TestLog(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Clock clock, LongSupplier nanos)
+    TestLog(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Clock clock, Ticker ticker)
             throws IOException {
         this.dataDir = Files.createDirectories(dataDir);
         this.database = dataDir.resolve(store == null ? AuditDatabase.FILE : SqliteStore.FILE);
         this.clock = clock;
         this.alarms = new Alarms(clock, namespace -> {});
-        this.audit = new Audit(dataDir, store, settings, clock, nanos, alarms);
+        this.audit = new Audit(dataDir, store, settings, clock, ticker, alarms);
     }
 
     /** Opens the log in {@code audit.db}, without recording a startup. */
-    public static TestLog open(Path dataDir, Clock clock, LongSupplier nanos) throws IOException {
-        return new TestLog(dataDir, null, LARGE_LIMITS, clock, nanos);
+    public static TestLog open(Path dataDir, Clock clock, Ticker ticker) throws IOException {
+        return new TestLog(dataDir, null, LARGE_LIMITS, clock, ticker);
     }
 
     /** Opens the log in {@code audit.db}, checks it and records the startup. */
