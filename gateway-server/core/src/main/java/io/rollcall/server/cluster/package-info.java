@@ -1,11 +1,12 @@
 /**
- * Forwarding between gateways. A client may call any gateway in a gateway cluster; a standby forwards the requests that
- * only the namespace's owner can serve.
+ * The gateway cluster: {@code Cluster}, and its implementations for a standalone gateway and for gateways that share
+ * one etcd.
  *
  * <pre>
- *   AwaitOwnerInterceptor   holds a node's call until the namespace has an owner
- *   ForwardingInterceptor   then forwards the call to the owner, if the call is a write
- *   HeartbeatForwarder      forwards heartbeats to the owner in batches
+ *   membership   tracks which gateways are running, and detects their failures
+ *   ownership    decides which gateway owns each namespace
+ *   peer         connects the gateways with each other
+ *   forward      forwards writes and heartbeats to the namespace's owner
  * </pre>
  */
 @NullMarked

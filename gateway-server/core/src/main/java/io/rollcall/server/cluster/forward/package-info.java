@@ -1,4 +1,13 @@
-/** Forwards writes and heartbeats to the gateway that owns the namespace, and receives them there. */
+/**
+ * Forwarding between gateways. A client may call any gateway in a gateway cluster; a standby forwards the requests that
+ * only the namespace's owner can serve.
+ *
+ * <pre>
+ *   AwaitOwnerInterceptor   holds a node's call until the namespace has an owner
+ *   ForwardingInterceptor   then forwards the call to the owner, if the call is a write
+ *   HeartbeatForwarder      forwards heartbeats to the owner in batches
+ * </pre>
+ */
 @NullMarked
 package io.rollcall.server.cluster.forward;
 

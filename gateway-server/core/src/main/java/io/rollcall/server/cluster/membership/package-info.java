@@ -5,6 +5,7 @@
  *   GatewayLease          keeps this gateway's etcd lease alive; the gateway's keys disappear when the lease expires
  *   MemberPublisher       writes this gateway's membership record (Member) to etcd
  *   Membership            holds the records of all running gateways
+ *   Roster                also lists the gateways that have exited, so that a missing audit log can be detected
  *   PeerFailureDetector   revokes the lease of a peer whose process has exited
  *   PartialPartition      chooses the gateways that step down when gateways cannot reach each other
  * </pre>
