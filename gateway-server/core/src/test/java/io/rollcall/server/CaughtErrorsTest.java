@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
  * try-with-resources.
  */
 class CaughtErrorsTest {
+    /** Matches a catch block up to its closing brace, which has the same indentation as the clause. */
     private static final Pattern CATCH = Pattern.compile(
-            "catch \\(([^)]*\\b(?:Throwable|Error|VirtualMachineError|OutOfMemoryError)\\b[^)]*)\\) \\{(.*?)\\n\\s*\\}",
+            "\\n( *)\\} catch \\(([^)]*\\b(?:Throwable|Error|VirtualMachineError|OutOfMemoryError)\\b[^)]*)\\) \\{(.*?)\\n\\1\\}",
             Pattern.DOTALL);
 
     /** Matches a catch block that rethrows the caught error, possibly as the cause of another exception. */
@@ -52,7 +53,7 @@ class CaughtErrorsTest {
             Matcher clause = CATCH.matcher(Files.readString(file));
             while (clause.find()) {
                 found++;
-                String body = clause.group(2);
+                String body = clause.group(3);
                 if (!RETHROWS.matcher(body).find()
                         && !(isOutermost && CHECKS.matcher(body).find())) {
                     swallowed.add(file + ": " + clause.group());
