@@ -1,6 +1,5 @@
 package io.rollcall.adminui;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,11 +19,6 @@ public record EventId(String namespace, long number) implements Comparable<Event
     private static final Pattern TEXT = Pattern.compile("([a-z0-9-]{1,63})-([0-9]{1,18})");
     private static final Comparator<EventId> ORDER =
             Comparator.comparingLong(EventId::number).thenComparing(EventId::namespace);
-
-    /** Returns the ID of the namespace's next event, which occurred at the given time. */
-    public EventId next(Instant time) {
-        return new EventId(namespace, Math.max(number + 1, time.toEpochMilli() * 1_000));
-    }
 
     /** Parses the text form. Returns empty if the text is malformed. */
     public static Optional<EventId> parse(String text) {

@@ -58,10 +58,14 @@ final class CookieSigner {
 
     /** Returns the value, preceded by its signature and a dot. */
     String sign(String value) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(hmac(key().secret(), value)) + "." + value;
+    }
+
+    static byte[] hmac(String key, String value) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(bytes(key().secret()), ALGORITHM));
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(bytes(value))) + "." + value;
+            mac.init(new SecretKeySpec(bytes(key), ALGORITHM));
+            return mac.doFinal(bytes(value));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
         }

@@ -5,13 +5,10 @@ import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
 import io.rollcall.adminui.accounts.Account;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Proves that a browser has signed in to an account before (OWASP, "Slow Down Online Guessing Attacks with Device
@@ -23,7 +20,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class DeviceCookie {
     private static final String NAME = "__Host-rollcall-device";
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int MAX_AGE_SECONDS = (int) Duration.ofDays(365).toSeconds();
 
     private DeviceCookie() {}
@@ -44,13 +40,7 @@ final class DeviceCookie {
     }
 
     private static String sign(Account account, String id) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(bytes(account.password()), ALGORITHM));
-            return id + "." + HexFormat.of().formatHex(mac.doFinal(bytes(id)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
-        }
+        return id + "." + HexFormat.of().formatHex(CookieSigner.hmac(account.password(), id));
     }
 
     private static byte[] bytes(String text) {

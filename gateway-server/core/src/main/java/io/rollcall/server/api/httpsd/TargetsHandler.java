@@ -45,7 +45,7 @@ final class TargetsHandler<C> extends Handler.Abstract {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
         SecurityHeaders.forEach(Request.getServerName(request), response.getHeaders()::put);
-        ResponseWriter writer = new ResponseWriter(request, response, callback, onError);
+        ResponseWriter writer = new ResponseWriter(response, callback, onError);
         if (!PATH.equals(Request.getPathInContext(request))) {
             writer.refuse(HttpStatus.NOT_FOUND_404, "unknown path; targets are served at " + PATH, Duration.ZERO);
         } else if (!HttpMethod.GET.is(request.getMethod()) && !HttpMethod.HEAD.is(request.getMethod())) {
@@ -81,7 +81,7 @@ final class TargetsHandler<C> extends Handler.Abstract {
     }
 
     /** Writes the response to one request. */
-    private record ResponseWriter(Request request, Response response, Callback callback, Consumer<Error> onError)
+    private record ResponseWriter(Response response, Callback callback, Consumer<Error> onError)
             implements HttpSdBackend.Reply {
         @Override
         public void targets(ByteBuffer json, Runnable onSent) {
