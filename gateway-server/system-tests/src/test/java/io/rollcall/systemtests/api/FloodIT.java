@@ -304,13 +304,13 @@ class FloodIT {
      */
     private static void assertRefusalsAudited(AuditLines audit, long refused) {
         List<JsonNode> lines = audit.of("refusal", line -> isRateRefusal(line) && isFromBeta(line));
-        List<JsonNode> summaries = audit.of("summed-up", line -> isRateRefusal(line) && isFromBeta(line));
+        List<JsonNode> summaries = audit.of("summary", line -> isRateRefusal(line) && isFromBeta(line));
         long summarized = summaries.stream()
                 .mapToLong(summary -> summary.get("count").asLong())
                 .sum();
         assertThat(lines.size() + summarized).isGreaterThanOrEqualTo(refused);
         assertThat(lines).hasSizeBetween(1, 10 * (int) FLOOD.toSeconds() + 50);
-        assertThat(audit.of("lost")).isEmpty();
+        assertThat(audit.of("dropped")).isEmpty();
     }
 
     private static boolean isRateRefusal(JsonNode line) {

@@ -9,34 +9,41 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.RegisterNodeRequest;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that after a crash, the audit log still has an intact hash chain and contains every acknowledged change (D1).
- * The gateway is killed at random times, including while it is archiving closed log files. The test also simulates
- * machine crashes, which lose data that was not yet synced to disk.
+ * Tests that after a crash, the audit log still has intact hash chains and contains every acknowledged change (D1).
+ * The gateway is killed at random times. The tests also simulate power cuts, which lose data that was not yet synced
+ * to disk.
  */
 @Timeout(600)
 class AuditCrashIT {
     private static final int CRASHES = Boolean.getBoolean("rollcall.all") ? 4 : 2;
-    private static final String TORN_LINE = "{\"seq\":99999,\"time\":\"2026-01-31T12:00";
+    private static final int POWER_CUTS = Boolean.getBoolean("rollcall.all") ? 12 : 2;
 
     @TempDir
     private Path dir;
@@ -47,8 +54,6 @@ class AuditCrashIT {
     private final Map<Long, Long> acknowledged = new ConcurrentSkipListMap<>();
 
     private long incarnation;
-    /** The number of audit log lines lost in simulated machine crashes. */
-    private int lostLines;
 
     /** Registers a node repeatedly, each time with a new incarnation, until the gateway becomes unreachable. */
     private void registerUntilCrash(GatewayProcess gateway) throws Exception {
@@ -76,7 +81,7 @@ class AuditCrashIT {
 
     private void crashUnderLoad(Random random) throws Exception {
         int before = acknowledged.size();
-        try (GatewayProcess gateway = GatewayProcess.start(dir, crashOptions())) {
+        try (GatewayProcess gateway = GatewayProcess.start(dir, GatewayBuilder.NO_RATE_LIMITS)) {
             CompletableFuture<Void> node = CompletableFuture.runAsync(() -> {
                 try {
                     registerUntilCrash(gateway);
@@ -92,75 +97,88 @@ class AuditCrashIT {
         }
     }
 
-    private static String[] crashOptions() {
-        return new String[] {
-            "--audit-file-size", "16KiB", "--quota-write-rate", "1000000", "--quota-node-write-rate", "1000000"
-        };
+    private static Random seededRandom() {
+        long seed = Long.getLong("rollcall.seed", System.nanoTime());
+        System.out.println("seed " + seed);
+        return new Random(seed);
     }
 
     @Test
-    void d1_theChainSurvivesSigkillAndRestart_andNoAcknowledgedChangeIsMissing() throws Exception {
-        long seed = Long.getLong("rollcall.seed", System.nanoTime());
-        Random random = new Random(seed);
-        System.out.println("seed " + seed);
-        AuditLines audit = new AuditLines(dir.resolve("data"));
-        int crashes = 0;
-        // Repeat until at least one crash has lost audit lines. A crash just after an fsync loses no lines.
-        while (crashes < CRASHES - 1 || (lostLines == 0 && crashes < 10)) {
+    @Tag("etcd")
+    void d1_theChainsSurviveSigkillAndRestart_andNoAcknowledgedChangeIsMissing() throws Exception {
+        Random random = seededRandom();
+        for (int crash = 0; crash < CRASHES; crash++) {
             crashUnderLoad(random);
-            crashes++;
         }
-        crashUnderLoad(random);
-        crashes++;
-        assertThat(acknowledged).hasSizeGreaterThan(crashes);
-        assertThat(lostLines).as("lines lost in simulated machine crashes").isPositive();
-        appendTornLine(audit);
-        try (InProcessGateway gateway = InProcessGateway.start(dir, crashOptions())) {
-            assertThat(gateway.log())
-                    .as("the gateway reports that it dropped the incomplete line")
-                    .anyMatch(line -> line.endsWith("dropped " + TORN_LINE.length() + " bytes of an incomplete line"));
-            await("all closed files to be archived").until(() -> audit.files().size() == 1);
-            gateway.shutDown();
-        }
-
-        assertThat(AuditVerification.of(dir.resolve("data")).fault()).isEmpty();
-        assertThat(audit.of("gateway-started")).hasSize(crashes + 1);
-        assertThat(audit.of("gateway-stopped")).hasSize(1);
-        assertThat(audit.of("chain-broken")).isEmpty();
-        List<JsonNode> recovered = audit.of("recovered");
-        assertThat(recovered).isNotEmpty();
-        assertThat(recovered.get(recovered.size() - 1).get("dropped_bytes").asInt())
-                .isEqualTo(TORN_LINE.length());
-
-        assertThat(audit.archiveFiles("alpha"))
-                .as("files were archived during the test")
-                .isNotEmpty();
-        List<JsonNode> all = audit.all();
-        assertThat(all).as("no line is missing").hasSize((int)
-                all.get(all.size() - 1).get("seq").asLong());
-
-        List<Long> logged = audit.of("change").stream()
-                .map(line -> line.path("request").path("incarnation").asLong())
-                .toList();
-        assertThat(logged).containsAll(acknowledged.keySet());
-        // Verify that at its last startup, the gateway loaded a revision that includes every acknowledged change. The
-        // audit log may also mention later revisions, for changes that a crash interrupted before they were committed.
-        long last =
-                acknowledged.values().stream().mapToLong(Long::longValue).max().orElseThrow();
-        List<JsonNode> opened = audit.of(
-                "namespace-opened", line -> line.get("namespace").asText().equals("alpha"));
-        assertThat(opened.get(opened.size() - 1).get("revision").asLong()).isGreaterThanOrEqualTo(last);
+        assertThat(acknowledged).hasSizeGreaterThan(CRASHES);
+        assertIntactAfter(CRASHES, 1);
     }
 
     /**
-     * Appends an incomplete line to the audit log. A machine crash can leave such a line behind, but SIGKILL rarely
-     * does.
+     * Each power cut truncates SQLite's write-ahead log at a random byte after the last acknowledged change, as if the
+     * gateway had not yet synced the following commit or replied to it.
      */
-    private void appendTornLine(AuditLines audit) throws Exception {
-        List<Path> files = audit.files();
-        Path last = files.get(files.size() - 1);
-        String content = Files.readString(last);
-        Files.writeString(last, content.substring(0, content.lastIndexOf('\n') + 1));
-        Files.writeString(last, TORN_LINE, StandardOpenOption.APPEND);
+    @Test
+    void d1_afterAPowerCutDuringACommit_theChangeAndItsRecordAreBothLost() throws Exception {
+        Random random = seededRandom();
+        Path wal = dir.resolve("data/registry.db-wal");
+        List<Long> lost = new ArrayList<>();
+        for (int cut = 0; cut < POWER_CUTS; cut++) {
+            long synced;
+            long written;
+            try (InProcessGateway gateway = InProcessGateway.start(dir, GatewayBuilder.NO_RATE_LIMITS);
+                    MemberChannel node = NodeCalls.node(gateway, 1)) {
+                incarnation++;
+                acknowledged.put(
+                        incarnation, NodeCalls.register(node, 1, incarnation).getRevision());
+                synced = Files.size(wal);
+                NodeCalls.register(node, 1, ++incarnation);
+                written = Files.size(wal);
+                lost.add(incarnation);
+                Crashes.simulate(gateway);
+            }
+            try (FileChannel file = FileChannel.open(wal, StandardOpenOption.WRITE)) {
+                file.truncate(random.nextLong(synced, written));
+            }
+            assertIntactAfter(cut + 1, cut + 1);
+        }
+        assertThat(loggedIncarnations()).doesNotContainAnyElementsOf(lost);
+    }
+
+    private List<Long> loggedIncarnations() {
+        return new AuditLines(dir.resolve("data"))
+                .of("change").stream()
+                        .map(line -> line.at("/request/incarnation").asLong())
+                        .toList();
+    }
+
+    /** Starts and stops the gateway, and then checks the audit log. */
+    private void assertIntactAfter(int crashes, int gracefulStops) throws Exception {
+        InProcessGateway.start(dir).shutDown();
+        AuditLines audit = new AuditLines(dir.resolve("data"));
+        assertThat(AuditVerification.of(dir.resolve("data")).fault()).isEmpty();
+        assertThat(audit.of("gateway-started")).hasSize(crashes + gracefulStops);
+        assertThat(audit.of("gateway-stopped")).hasSize(gracefulStops);
+        assertThat(audit.of("chain-broken")).isEmpty();
+        assertThat(audit.of("records-deleted")).isEmpty();
+        assertThat(loggedIncarnations()).containsAll(acknowledged.keySet());
+
+        List<JsonNode> opened = audit.of(
+                "namespace-opened", line -> line.get("namespace").asText().equals("alpha"));
+        long loaded = opened.get(opened.size() - 1).get("revision").asLong();
+        assertThat(loaded).isGreaterThanOrEqualTo(Collections.max(acknowledged.values()));
+        List<Long> recorded = audit.of("change").stream()
+                .flatMap(line -> line.get("changes").findValues("revision").stream())
+                .map(JsonNode::asLong)
+                .toList();
+        List<Long> committed = LongStream.rangeClosed(1, loaded).boxed().toList();
+        if (GatewayBuilder.isEtcdRun()) {
+            // A crash between a record and its commit leaves an additional record.
+            assertThat(recorded).containsAll(committed);
+        } else {
+            assertThat(recorded)
+                    .as("a change and its record are one transaction")
+                    .isEqualTo(committed);
+        }
     }
 }

@@ -26,16 +26,19 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RemoveNodeRequest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a real gateway whose audit log is on a full disk, while the gateway's store is still writable. The gateway must
- * refuse any change that it cannot write to the audit log.
+ * Tests a real gateway whose audit log is on a full disk. The gateway must refuse any change that it cannot write to
+ * the audit log, even if the store is still writable.
  */
 @Timeout(300)
 class AuditFullDiskIT {
@@ -44,23 +47,49 @@ class AuditFullDiskIT {
     @TempDir
     private Path dir;
 
-    private static void assertAuditUnavailable(Runnable change) {
+    private boolean isInStore;
+
+    private void assertAuditUnavailable(Runnable change) {
         assertThatThrownBy(change::run).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
             assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            assertThat(TestNodePort.reason(refused)).isEqualTo("AUDIT_UNAVAILABLE");
+            assertThat(TestNodePort.reason(refused)).isEqualTo(reason());
             assertThat(refused.getStatus().getDescription())
-                    .isEqualTo("the change could not be written to the audit log; try again");
+                    .isEqualTo("the change could not be written to the " + (isInStore ? "store" : "audit log")
+                            + "; try again");
         });
+    }
+
+    private String reason() {
+        return isInStore ? "STORE_UNAVAILABLE" : "AUDIT_UNAVAILABLE";
+    }
+
+    /** Starts a gateway that has only the database with its audit log on the small disk. */
+    private InProcessGateway startWithLogOnSmallDisk(String store) throws IOException {
+        isInStore = store.equals("sqlite");
+        GatewayBuilder builder = GatewayBuilder.in(dir)
+                .options(GatewayBuilder.NO_RATE_LIMITS)
+                .options("--store", store, "--node-timeout=" + NODE_TIMEOUT.toSeconds() + "s");
+        builder.start().shutDown();
+        Path database = dir.resolve("data").resolve(isInStore ? "registry.db" : "audit.db");
+        Files.createSymbolicLink(database, Files.move(database, dir.resolve("disk/moved.db")));
+        return builder.start();
     }
 
     @Test
     void d2_t4_aFullAuditDisk_refusesChanges_keepsHeartbeatsAndReads_andRecoversAutomatically() throws Exception {
+        assertRefusesAndRecovers("memory");
+    }
+
+    @Test
+    @Tag("long")
+    void d2_t4_aFullDiskUnderTheEmbeddedStore_alsoRefusesConsoleActions_andRecoversAutomatically() throws Exception {
+        assertRefusesAndRecovers("sqlite");
+    }
+
+    private void assertRefusesAndRecovers(String store) throws Exception {
         Replay replay = new Replay();
-        try (SmallDisk disk = new SmallDisk(dir.resolve("data/audit"), "2m");
-                InProcessGateway gateway = GatewayBuilder.in(dir)
-                        .options(GatewayBuilder.NO_RATE_LIMITS)
-                        .options("--node-timeout=" + NODE_TIMEOUT.toSeconds() + "s")
-                        .start();
+        try (SmallDisk disk = new SmallDisk(dir.resolve("disk"), "8m");
+                InProcessGateway gateway = startWithLogOnSmallDisk(store);
                 MemberChannel node1 = node(gateway, 1);
                 MemberChannel node2 = node(gateway, 2);
                 MemberChannel node4 = node(gateway, 4)) {
@@ -75,7 +104,7 @@ class AuditFullDiskIT {
 
             disk.fill();
             // Register repeatedly until a call is refused. Although the disk is full, the first few calls may succeed,
-            // because their audit lines may fit in the file's last allocated block.
+            // because their audit records may fit in the file's last allocated block.
             await().untilAsserted(() -> assertAuditUnavailable(() -> register(node4, 4, System.nanoTime())));
             GetNodesResponse before = stub(node1).getNodes(GetNodesRequest.getDefaultInstance());
             int changes = audit.of("change").size();
@@ -132,7 +161,7 @@ class AuditFullDiskIT {
                             line.get("failed_since").asText())
                     .isNotEmpty());
             gateway.shutDown();
-            assertThat(audit.of("refusal", line -> line.get("reason").asText().equals("AUDIT_UNAVAILABLE")))
+            assertThat(audit.of("refusal", line -> line.get("reason").asText().equals(reason())))
                     .as("refusals during the outage are logged once space is available")
                     .isNotEmpty();
             assertThat(AuditVerification.of(gateway.dataDir()).fault()).isEmpty();

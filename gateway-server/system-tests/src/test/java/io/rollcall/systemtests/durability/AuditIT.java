@@ -364,7 +364,7 @@ class AuditIT {
         audit.await("namespace-opened", line -> line.path("namespace").asText().equals("beta"));
         assertThat(audit.all().subList(0, 4))
                 .extracting(line -> line.get("event").asText())
-                .containsExactly("file-begun", "gateway-started", "namespace-opened", "namespace-opened");
+                .containsExactly("gateway-started", "checkpoint", "namespace-opened", "namespace-opened");
         assertFields(
                 audit.of("gateway-started").get(0),
                 "process",

@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.Script;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests audit log retention while one node floods the log by registering in a loop. Other tenants must not lose any
- * audit lines because of the flood. The flooding node's own tenant may lose only a few.
+ * audit records because of the flood. The flooding node's own tenant may lose only a few.
  */
 @Timeout(300)
 class AuditRetentionIT {
@@ -57,13 +58,11 @@ class AuditRetentionIT {
     }
 
     @Test
-    void aFloodingNamespace_losesOnlyItsOwnLines_raisesAnAlarm_andBlocksNoCalls() throws Exception {
+    void aFloodingNamespace_losesOnlyItsOwnRecords_raisesAnAlarm_andBlocksNoCalls() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(
                         dir,
-                        "--audit-file-size",
-                        "16KiB",
                         "--audit-max-size",
-                        "128KiB",
+                        "256KiB",
                         "--quota-write-rate",
                         "1000000",
                         "--quota-node-write-rate",
@@ -72,8 +71,11 @@ class AuditRetentionIT {
                 MemberChannel other = node(gateway, "beta", 1)) {
             AuditLines audit = new AuditLines(gateway.dataDir());
             register(other, 1, "10.0.0.1", 1);
+            ConsoleHttp admin = new ConsoleHttp(gateway);
+            admin.signIn("admin", gateway.consolePassword());
+            admin.addAccount("anna", "viewer", "alpha");
             long incarnation = 0;
-            while (audit.of("record-cut").isEmpty()) {
+            while (audit.of("records-deleted").isEmpty()) {
                 for (int i = 0; i < 50; i++) {
                     register(flooding, 1, "10.0.0.1", ++incarnation);
                 }
@@ -96,16 +98,18 @@ class AuditRetentionIT {
             String alarm = await("the retention alarm")
                     .until(
                             () -> gateway.log().stream()
-                                    .filter(line -> line.contains("exceeds its share"))
+                                    .filter(line -> line.contains("exceed their share"))
                                     .findFirst(),
                             Optional::isPresent)
                     .orElseThrow();
-            assertThat(alarm).contains("alpha: the audit archive of alpha exceeds its share of audit-max-size");
-            await("all closed files to be archived").until(() -> audit.files().size() == 1);
-            assertThat(audit.of("record-cut"))
-                    .extracting(line -> line.get("of").asText())
-                    .contains("alpha")
-                    .doesNotContain("beta");
+            assertThat(alarm).contains("alpha: the audit records of alpha exceed their share of audit-max-size");
+            assertThat(audit.of("records-deleted"))
+                    .extracting(line -> line.get("chain").asText())
+                    .containsOnly("alpha");
+            assertThat(audit.of("console-action", line -> line.toString().contains("anna")))
+                    .as("the flood does not displace the creation of an account")
+                    .extracting(line -> line.get("chain").asText())
+                    .containsExactly("_accounts");
             List<JsonNode> betaChanges =
                     audit.of("change", line -> line.get("namespace").asText().equals("beta"));
             assertThat(betaChanges)
@@ -117,13 +121,13 @@ class AuditRetentionIT {
                     .hasSize(1);
             assertThat(Script.output("audit-verify", gateway.dataDir()))
                     .containsPattern(
-                            "Archive alpha starts at line \\d+ .*; the retention policy deleted this archive's lines .*, as recorded in the log")
-                    .containsPattern("Archive beta starts at line \\d+ \\([^,]*\\) and has \\d+ lines\n");
+                            "Chain alpha starts at record \\d+ .*; retention deleted its records up to \\d+, as recorded in the log")
+                    .containsPattern("Chain beta starts at record 1 \\([^,]*\\) and has \\d+ records\n");
         }
     }
 
     /**
-     * Verifies that repeated registrations are combined into summary lines. With one line per registration, this load
+     * Verifies that repeated registrations are combined into summaries. With one record per registration, this load
      * would write about 122 KB per second to the audit log.
      */
     @Test
@@ -174,12 +178,12 @@ class AuditRetentionIT {
             gateway.shutDown();
             List<JsonNode> lines =
                     audit.of("change", line -> line.path("caller").asText().endsWith("/node/2"));
-            long summarized = audit.of("summed-up", line -> line.path("node").asInt() == 2).stream()
+            long summarized = audit.of("summary", line -> line.path("node").asInt() == 2).stream()
                     .mapToLong(line -> line.get("count").asLong())
                     .sum();
             assertThat(acknowledged).isGreaterThan(100);
             assertThat(lines.size() + summarized)
-                    .as("every registration has its own line or is counted in a summary")
+                    .as("every registration has its own record or is counted in a summary")
                     .isEqualTo(100 + acknowledged + addressChanges.get());
             assertThat(summarized).isGreaterThan(acknowledged / 2);
             assertThat((audit.text().length() - bytes) / seconds)

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.audit.AuditVerification;
-import io.rollcall.server.testing.CompressedText;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -15,15 +14,10 @@ import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests the verification of a real gateway's audit log, both intact and after tampering. To check output and exit
  * codes, some tests run {@code scripts/audit-verify}. The other tests call the verifier directly.
- * {@code AuditArchiverTest} covers more kinds of tampering.
+ * {@code ChainVerifierTest} covers more kinds of tampering.
  */
 class AuditVerifyIT {
     private static final Pattern HEAD = Pattern.compile("audit log: .*head (\\d+:[0-9a-f]{64})");
@@ -42,10 +36,9 @@ class AuditVerifyIT {
     @TempDir
     private static Path dir;
 
-    private static AuditLines originalLog;
     /**
-     * The hash chain heads that the gateway printed in its application log, oldest first. A head is the sequence number
-     * and hash of the audit line that was newest at the time. The last head was printed at shutdown.
+     * The heads that the gateway printed in its application log, oldest first. A head is the number and hash of a
+     * checkpoint. The last head was printed at shutdown.
      */
     private static List<String> heads;
 
@@ -56,20 +49,11 @@ class AuditVerifyIT {
 
     @BeforeAll
     static void write() throws Exception {
-        try (InProcessGateway gateway =
-                InProcessGateway.start(dir, "--audit-file-size=8KiB", "--quota-node-write-rate=1000")) {
-            register(gateway, 60);
-            originalLog = new AuditLines(gateway.dataDir());
-            await("all closed files to be archived")
-                    .until(() -> originalLog.files().size() == 1);
+        try (InProcessGateway gateway = InProcessGateway.start(dir, "--quota-node-write-rate=1000")) {
+            register(gateway, 20);
             gateway.shutDown();
-            long lines = originalLog.all().size();
-            await().until(() -> {
-                heads = loggedHeads(gateway);
-                return head().startsWith(lines + ":");
-            });
+            heads = await().until(() -> loggedHeads(gateway), logged -> logged.size() == 2);
         }
-        assertThat(originalLog.archiveFiles("alpha")).hasSizeGreaterThan(3);
     }
 
     private static List<String> loggedHeads(InProcessGateway gateway) {
@@ -99,16 +83,8 @@ class AuditVerifyIT {
     @BeforeEach
     void copy(TestInfo test) throws IOException {
         copy = dir.resolve(test.getTestMethod().orElseThrow().getName());
-        try (Stream<Path> files = Files.walk(originalLog.directory())) {
-            for (Path file : files.toList()) {
-                Path to = copy.resolve("audit").resolve(originalLog.directory().relativize(file));
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(to);
-                } else {
-                    Files.copy(file, to);
-                }
-            }
-        }
+        Crashes.copyStore(dir.resolve("data"), copy);
+        Files.copy(dir.resolve("data/audit.head"), copy.resolve("audit.head"));
         audit = new AuditLines(copy);
     }
 
@@ -116,31 +92,8 @@ class AuditVerifyIT {
         return heads.get(heads.size() - 1);
     }
 
-    /** Returns the n-th archived audit log file of the namespace alpha, counting from 1. */
-    private Path file(int number) {
-        return audit.archiveFiles("alpha").get(number - 1);
-    }
-
-    private String name(int number) {
-        return audit.directory().relativize(file(number)).toString();
-    }
-
-    private interface Tampering {
-        void apply(List<String> lines);
-    }
-
-    private void tamper(Path file, Tampering tampering) throws IOException {
-        List<String> lines = new ArrayList<>(CompressedText.lines(file));
-        tampering.apply(lines);
-        CompressedText.write(file, lines);
-    }
-
-    private void assertFault(String location, String message) throws IOException {
-        assertFault(location, message, AuditVerification.of(copy).fault());
-    }
-
-    private void assertFault(String location, String message, String fault) {
-        assertThat(fault).contains(audit.directory().resolve(location).toString(), message);
+    private void assertFault(String message) throws IOException {
+        assertThat(AuditVerification.of(copy).fault()).contains(message);
     }
 
     private static Script.Result script(Object... arguments) throws IOException, InterruptedException {
@@ -148,132 +101,109 @@ class AuditVerifyIT {
     }
 
     @Test
-    void anIntactLog_verifiesAcrossAllFiles_withAndWithoutAHead() throws Exception {
+    void anIntactLog_verifies_withAndWithoutAHead() throws Exception {
         assertThat(Script.output("audit-verify", copy))
-                .contains("Verified " + audit.directory() + ": " + audit.all().size() + " lines, head " + head())
+                .contains("Verified " + copy + ": " + audit.all().size() + " records, head " + head())
                 .contains(
-                        "Archive alpha starts at line ",
-                        "Archive gateway starts at line 1 (",
+                        "Chain alpha starts at record 1 (",
+                        "Chain _gateway starts at record 1 (",
                         "Audit log OK. To detect truncation too, pass --head with the latest 'audit log: head'"
                                 + " value in the gateway's log.");
-        assertThat(Script.output("audit-verify", audit.directory(), "--head=" + heads.get(0)))
+        assertThat(Script.output("audit-verify", copy.resolve("registry.db"), "--head=" + heads.get(0)))
                 .doesNotContain("pass --head");
-        assertThat(heads).hasSizeGreaterThan(originalLog.archiveFiles("gateway").size());
         for (String earlier : heads) {
             assertThat(AuditVerification.of(copy, earlier).fault()).isEmpty();
         }
     }
 
     @Test
-    void anEditedLine_isDetected() throws Exception {
-        tamper(file(2), lines -> lines.set(4, lines.get(4).replace("10.0.0.1", "10.0.0.2")));
-        Script.Result result = script(audit.directory());
-        assertThat(result.output()).startsWith("Audit log verification failed: ");
-        assertFault(name(2) + ":5", "the hash does not match the line's content", result.output());
+    void anEditedRecord_isDetected() throws Exception {
+        audit.tamper("UPDATE audit_record SET text = replace(text, '10.0.0.1', '10.0.0.2') WHERE " + alpha("= 9"));
+        Script.Result result = script(copy);
+        assertThat(result.output())
+                .startsWith("Audit log verification failed: " + copy)
+                .contains("record 9 of chain alpha", "its hash does not match its content");
         assertThat(result.exit()).isEqualTo(1);
     }
 
-    @Test
-    void aDeletedLine_isDetected() throws Exception {
-        tamper(file(2), lines -> lines.remove(4));
-        assertFault(name(2) + ":5", "does not follow line");
+    /** Returns an SQL condition that selects records of the namespace alpha by their sequence number. */
+    private static String alpha(String seq) {
+        return "chain = 'alpha' AND seq " + seq;
     }
 
     @Test
-    void swappedLines_areDetected() throws Exception {
-        tamper(file(2), lines -> Collections.swap(lines, 4, 5));
-        assertFault(name(2) + ":5", "does not follow line");
+    void aDeletedRecord_isDetected() throws Exception {
+        audit.tamper("DELETE FROM audit_record WHERE " + alpha("= 9"));
+        assertFault("chain alpha lacks the records 9 to 9, and their deletion was not recorded");
+    }
+
+    @Test
+    void reorderedRecords_areDetected() throws Exception {
+        audit.tamper("UPDATE audit_record SET id = 1000 WHERE " + alpha("= 9"));
+        assertFault("is out of order");
     }
 
     @Test
     void truncation_isDetectedWithASavedHead() throws Exception {
-        Path last = audit.files().get(audit.files().size() - 1);
-        int lineCount = audit.all().size();
-        tamper(last, lines -> lines.remove(lines.size() - 1));
+        audit.tamper("DELETE FROM audit_record WHERE id >= (SELECT id FROM audit_record WHERE " + alpha("= 9") + ")");
         assertThat(AuditVerification.of(copy).fault())
                 .as("without a head, a truncated log still verifies")
                 .isEmpty();
-        Script.Result result = script(audit.directory(), "--head=" + head());
+        Script.Result result = script(copy, "--head=" + head());
         assertThat(result.exit()).isEqualTo(1);
-        assertFault(
-                last.getFileName() + ":end",
-                "the log may have been truncated: it ends at line " + (lineCount - 1) + ", but --head refers to line "
-                        + lineCount,
-                result.output());
-        Files.delete(last);
-        assertFault(
-                "",
-                "no audit log files found (audit-000001.jsonl or later)",
-                AuditVerification.of(copy, head()).fault());
+        assertThat(result.output())
+                .contains(
+                        "the log may have been truncated: its last checkpoint is 1, but --head refers to checkpoint 2");
+        audit.tamper("DELETE FROM audit_record");
+        assertThat(AuditVerification.of(copy, head()).fault()).contains("the log may have been truncated");
     }
 
     @Test
-    void anIncompleteLastLine_isDetected() throws Exception {
-        Path last = audit.files().get(audit.files().size() - 1);
-        Files.writeString(last, "{\"seq\":", StandardOpenOption.APPEND);
-        assertFault(last.getFileName() + ":" + Files.readAllLines(last).size(), "the line is incomplete");
+    void anIncompleteRecord_isDetected() throws Exception {
+        audit.tamper("UPDATE audit_record SET text = substr(text, 1, 20) WHERE " + alpha("= 9"));
+        assertFault("is not a valid audit record");
     }
 
     @Test
-    void aMissingFirstOrMiddleFile_isDetected() throws Exception {
-        Path moved = dir.resolve("aside");
-        Path second = file(2);
-        String third = name(3);
-        Files.move(second, moved);
-        assertFault(third + ":1", "does not follow line");
-        Files.move(moved, second);
-        String first = name(1);
-        Files.delete(file(1));
-        assertFault(first, "the file is missing, but its deletion was not logged");
+    void missingFirstRecords_orAMissingChain_areDetected() throws Exception {
+        audit.tamper("DELETE FROM audit_record WHERE " + alpha("<= 5"));
+        assertFault("chain alpha lacks the records 1 to 5, and their deletion was not recorded");
+        audit.tamper("DELETE FROM audit_record WHERE chain = 'alpha'", "DELETE FROM audit_chain WHERE name = 'alpha'");
+        assertFault("chain alpha lacks the records 1 to ");
     }
 
     @Test
-    void theLogVerifies_whileTheGatewayRunsAndDeletesOldLines() throws Exception {
-        Path runningDir = dir.resolve("running");
+    void theLogVerifies_whileTheGatewayRunsAndDeletesOldRecords() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(
-                runningDir,
-                "--audit-file-size",
-                "4KiB",
-                "--audit-max-size",
-                "16KiB",
-                "--quota-node-write-rate",
-                "1000")) {
+                dir.resolve("running"),
+                "--audit-max-size=64KiB",
+                "--quota-node-write-rate=1000",
+                "--quota-write-rate=1000")) {
             AuditLines running = new AuditLines(gateway.dataDir());
-            register(gateway, 3);
-            String early = awaitIntact(gateway).head();
-            while (running.of("record-cut").isEmpty()) {
+            String early = AuditVerification.of(gateway.dataDir()).head();
+            do {
                 register(gateway, 60);
-            }
-            awaitIntact(gateway);
-            await().ignoreExceptionsInstanceOf(NoSuchFileException.class).untilAsserted(() -> assertThat(
-                            AuditVerification.of(gateway.dataDir(), early).fault())
-                    .contains("is no longer retained, so it cannot be compared with --head"));
+                assertThat(AuditVerification.of(gateway.dataDir()).fault()).isEmpty();
+            } while (running.of("records-deleted").isEmpty());
+            assertThat(AuditVerification.of(gateway.dataDir(), early).fault())
+                    .as("retention keeps the latest checkpoint")
+                    .isEmpty();
         }
-    }
-
-    /**
-     * Verifies the audit log of a running gateway, and retries until the verification succeeds. As with
-     * {@code audit-verify}, an attempt can fail while the gateway is writing a line or moving a file.
-     */
-    private static AuditVerification awaitIntact(InProcessGateway gateway) {
-        return await().ignoreExceptionsInstanceOf(NoSuchFileException.class)
-                .until(() -> AuditVerification.of(gateway.dataDir()), result -> result.fault()
-                        .isEmpty());
     }
 
     @Test
     void invalidArguments_areReported() throws Exception {
-        assertThat(script(audit.directory(), "--head", "17:abc")).satisfies(result -> {
+        assertThat(script(copy, "--head", "17:abc")).satisfies(result -> {
             assertThat(result.exit()).isEqualTo(2);
-            assertThat(result.output()).contains("17:abc is not a valid value for --head (expected: a line");
+            assertThat(result.output()).contains("17:abc is not a valid value for --head (expected: a number");
         });
         assertThat(script(dir.resolve("nowhere"))).satisfies(result -> {
             assertThat(result.exit()).isEqualTo(2);
             assertThat(result.output()).startsWith("audit-verify: ");
-            assertThat(result.output()).contains("is not a directory");
+            assertThat(result.output()).contains("does not exist");
         });
         assertThat(script().exit()).isEqualTo(2);
-        assertThat(script("--nonsense", audit.directory()).output()).contains("unknown option --nonsense");
+        assertThat(script("--nonsense", copy).output()).contains("unknown option --nonsense");
         assertThat(script("--help").exit()).isZero();
     }
 }

@@ -32,9 +32,12 @@ final class Crashes {
      */
     static void simulate(InProcessGateway gateway) throws IOException {
         Path image = gateway.dataDir().resolveSibling("crash-image");
+        Path auditHead = gateway.dataDir().resolve("audit.head");
+        byte[] headBeforeShutdown = Files.readAllBytes(auditHead);
         copyStore(gateway.dataDir(), image);
         gateway.shutDown();
         copyStore(image, gateway.dataDir());
+        Files.write(auditHead, headBeforeShutdown);
     }
 
     /**

@@ -42,8 +42,7 @@ class FilePermissionsIT {
                 }
                 return modes;
             } catch (NoSuchFileException | UncheckedIOException e) {
-                // The gateway may have archived or renamed an audit log file while the directory was being listed. If
-                // so, retry.
+                // The gateway may have renamed a temporary file while the directory was being listed. If so, retry.
                 Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
                 assertThat(cause).isInstanceOf(NoSuchFileException.class);
                 assertThat(dir.resolve("data")).isDirectory();
@@ -65,7 +64,7 @@ class FilePermissionsIT {
                             "data/registry.db-wal",
                             "data/registry.db-shm",
                             "data/gateway.lock",
-                            "data/audit/audit-000001.jsonl",
+                            "data/audit.head",
                             "data/console-admin-password",
                             "data/console.db",
                             "data/console.db-wal",
@@ -103,10 +102,8 @@ class FilePermissionsIT {
      * warning.
      */
     private void loosenPermissions() throws Exception {
-        for (String name : List.of("data", "data/audit")) {
-            Files.setPosixFilePermissions(dir.resolve(name), PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
-        for (String name : List.of("registry.db", "registry.db-wal", "registry.db-shm", "gateway.lock")) {
+        Files.setPosixFilePermissions(dir.resolve("data"), PosixFilePermissions.fromString("rwxr-xr-x"));
+        for (String name : List.of("registry.db", "registry.db-wal", "registry.db-shm", "gateway.lock", "audit.head")) {
             Files.setPosixFilePermissions(
                     dir.resolve("data").resolve(name), PosixFilePermissions.fromString("rw-r--r--"));
         }

@@ -109,7 +109,7 @@ class NonAsciiPathIT {
                 2,
                 "No backup was made: invalid path: the path has characters");
         assertRefused(
-                inLocale("C").main(AuditVerify.class).run(List.of("", data)),
+                inLocale("C").main(AuditVerify.class).run(List.of("", "", data)),
                 2,
                 "audit-verify: invalid directory path: the path has characters");
     }

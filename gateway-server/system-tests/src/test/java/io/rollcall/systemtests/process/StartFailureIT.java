@@ -70,7 +70,7 @@ class StartFailureIT {
     }
 
     private void assertAuditLogIsClosed() {
-        assertThat(auditEvents()).startsWith("file-begun", "gateway-started").endsWith("gateway-stopped");
+        assertThat(auditEvents()).startsWith("gateway-started").endsWith("gateway-stopped", "checkpoint");
     }
 
     private List<String> auditEvents() {
@@ -147,8 +147,8 @@ class StartFailureIT {
         assertThat(data("registry.db-wal"))
                 .satisfiesAnyOf(none -> assertThat(none).doesNotExist(), empty -> assertThat(empty)
                         .isEmptyFile());
-        assertAuditLogIsClosed();
         Files.write(data("registry.db"), original);
+        assertAuditLogIsClosed();
         assertStarts();
     }
 
@@ -175,7 +175,7 @@ class StartFailureIT {
                     .noneMatch(line -> line.startsWith("\tat "));
         }
         assertStarts();
-        assertThat(auditEvents()).endsWith("gateway-stopped");
+        assertThat(auditEvents()).endsWith("gateway-stopped", "checkpoint");
     }
 
     private ChildProcess startFailingGateway(FailingStartGateway.FailureMode failure) {
@@ -258,11 +258,11 @@ class StartFailureIT {
         try (var jars = Files.list(target.resolve("lib"))) {
             jars.map(Path::toString).filter(jar -> !jar.contains("jackson")).forEach(classPath::add);
         }
-        Files.createDirectories(dir.resolve("data/audit"));
+        assertStarts();
         try (ChildProcess verifier = ChildProcess.java(
                 String.join(":", classPath),
                 "io.rollcall.server.audit.AuditVerify",
-                List.of("", dir.resolve("data").toString()))) {
+                List.of("", "", dir.resolve("data").toString()))) {
             assertThat(verifier.exitCode()).isEqualTo(3);
             assertThat(verifier.lines())
                     .singleElement()

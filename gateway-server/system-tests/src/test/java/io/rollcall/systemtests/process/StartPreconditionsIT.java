@@ -55,13 +55,8 @@ class StartPreconditionsIT {
 
     @Test
     void anUnwritableAuditLog_isRefused_withInstructions() throws Exception {
-        startAndStop();
-        Files.move(dir.resolve("data/audit"), dir.resolve("data/elsewhere"));
-        Files.writeString(dir.resolve("data/audit"), "a file where the directory should be");
-        assertThat(startupError())
-                .contains(
-                        "the audit log " + dir.resolve("data/audit") + " cannot be written (NotDirectoryException)",
-                        "free up disk space, or give the gateway's user write access");
+        Path inTheWay = Files.createDirectories(dir.resolve("data/audit.db"));
+        assertThat(startupError("--store=memory")).contains(inTheWay + " is a directory", "move that directory away");
     }
 
     @Test

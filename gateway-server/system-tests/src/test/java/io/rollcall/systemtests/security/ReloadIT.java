@@ -214,10 +214,10 @@ class ReloadIT {
     }
 
     private JsonNode awaitAuditEvent(ExpectedAlarm alarm, String outcome) {
-        return audit.await(
+        return audit.awaitAfter(
+                auditLinesBefore,
                 "configuration",
-                line -> line.path("seq").asInt() > auditLinesBefore
-                        && line.path("type").asText().equals(alarm.type)
+                line -> line.path("type").asText().equals(alarm.type)
                         && line.path("namespace").asText("gateway").equals(alarm.namespace)
                         && line.path("outcome").asText().equals(outcome));
     }
@@ -230,10 +230,9 @@ class ReloadIT {
         assertThat(presentedSerials()).containsExactly(firstSerial, firstSerial);
 
         files.renew(renewed);
-        audit.await(
-                "configuration",
-                line -> line.path("seq").asInt() > auditLinesBefore
-                        && line.path("type").asText().equals("certificate"));
+        audit.awaitAfter(auditLinesBefore, "configuration", line -> line.path("type")
+                .asText()
+                .equals("certificate"));
 
         await().untilAsserted(() -> assertThat(presentedSerials()).containsExactly(serial, serial));
         assertThat(refusal(files.alpha.node(3))).isEmpty();

@@ -102,10 +102,10 @@ class RemoteJwksIT {
         AuditLines audit = new AuditLines(gateway.dataDir());
         int before = audit.all().size();
         TenantFiles.write(files.yaml, changed);
-        audit.await(
+        audit.awaitAfter(
+                before,
                 "configuration",
-                line -> line.path("seq").asInt() > before
-                        && line.path("type").asText().equals("trust_policy")
+                line -> line.path("type").asText().equals("trust_policy")
                         && line.path("namespace").asText().equals("alpha"));
     }
 
@@ -330,10 +330,8 @@ class RemoteJwksIT {
         int earlier = audit.all().size();
         addSecondKey();
         // The audit event for the new key is written shortly after the key becomes active, so wait for the event.
-        audit.await(
-                "configuration",
-                line -> line.path("seq").asInt() > earlier
-                        && line.path("type").asText().equals("token_keys"));
+        audit.awaitAfter(
+                earlier, "configuration", line -> line.path("type").asText().equals("token_keys"));
         // The gateway runs one JWKS fetch at a time. Once one more fetch has completed, the audit events for all
         // earlier fetches must therefore exist.
         keyServer.awaitFetches(1);

@@ -163,6 +163,9 @@ final class DatabaseFile {
      * @throws IOException if the file is refused; the message explains what to do
      */
     void inspect() throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new IOException(path + " is a directory, but must be a database file; move that directory away");
+        }
         if (!isNonEmpty(path) && hasWal()) {
             throw new IOException(path + " is missing or empty, but its write-ahead log "
                     + walPath().getFileName()
