@@ -146,8 +146,8 @@ final class AccessAudit implements IdentityListener, RefusalListener {
      * failures are not logged, because they are not security decisions and often come from port scanners.
      *
      * <p>The logged event has no namespace field, because the namespace named in a refused certificate cannot be
-     * trusted. However, logging is rate-limited separately for each named namespace. A flood of unrelated certificates
-     * therefore cannot suppress the events about a tenant's own certificates.
+     * trusted. However, logging is rate-limited separately for each named namespace, and for certificates that its
+     * CA has signed. A flood of forged certificates therefore cannot suppress the events about signed certificates.
      */
     @Override
     public void handshakeFailed(HandshakeFailure failure) {
@@ -157,11 +157,13 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         }
         PresentedCertificate presented = failure.certificate();
         NamespaceName claimed = presented == null ? null : presented.claimedNamespace();
+        boolean isSigned = SIGNED_CERTIFICATE_REASONS.contains(failure.reason());
+        String limitedAs = isSigned ? failure.reason().name() : "CERTIFICATE_REFUSED";
         if (failure.reason().isCertificateFailure()
-                && limiter.tryAcquire(Kind.CERTIFICATE_REFUSED, claimed, "CERTIFICATE_REFUSED", REFUSAL_BUDGET)) {
+                && limiter.tryAcquire(Kind.CERTIFICATE_REFUSED, claimed, limitedAs, REFUSAL_BUDGET)) {
             AuditEvent event = AuditEvent.of(clock.instant(), Kind.CERTIFICATE_REFUSED)
                     .with("from", failure.address())
-                    .showTo(SIGNED_CERTIFICATE_REASONS.contains(failure.reason()) ? claimed : null);
+                    .showTo(isSigned ? claimed : null);
             if (presented != null) {
                 event.with("claimed", presented.claimedId())
                         .with("serial", presented.serial())

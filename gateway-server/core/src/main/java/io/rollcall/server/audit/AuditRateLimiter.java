@@ -128,8 +128,9 @@ public final class AuditRateLimiter {
     }
 
     private AuditEvent summary(Key key, long suppressed) {
-        return AuditEvent.of(clock.instant(), Kind.SUMMARY)
-                .in(key.namespace)
+        AuditEvent summary = AuditEvent.of(clock.instant(), Kind.SUMMARY);
+        // Anyone can name a namespace in a certificate, and must not be able to displace that namespace's records.
+        return (key.kind == Kind.CERTIFICATE_REFUSED ? summary.showTo(key.namespace) : summary.in(key.namespace))
                 .with("caller", key.caller)
                 .with("summarized_event", key.kind.logName())
                 .with("reason", key.reason)

@@ -55,6 +55,10 @@ public final class AuditReader implements AutoCloseable {
               FROM sqlite_schema AS other WHERE tbl_name NOT IN ('audit_record', 'audit_chain')
             ) FROM pragma_page_count, pragma_freelist_count, pragma_page_size""";
 
+    private static final String SELECT_OVERSTATED_BYTES = """
+            SELECT total(bytes - (SELECT total(length(text)) FROM audit_record WHERE chain = name))
+            FROM audit_chain WHERE name = ?""";
+
     private final Path database;
     private final BlockingQueue<Connection> idle = new ArrayBlockingQueue<>(MAX_IDLE_CONNECTIONS);
     private volatile boolean isClosed;
@@ -78,6 +82,11 @@ public final class AuditReader implements AutoCloseable {
      * @param text the record as JSON
      */
     public record ListedRecord(long id, long seq, String text, String scope, Category category, long number) {
+        /** Returns whether the text is a record that matches its own hash. */
+        public boolean isIntact() {
+            return AuditRecord.parse(text).filter(AuditRecord::isHashValid).isPresent();
+        }
+
         private static ListedRecord of(ResultSet row) throws SQLException {
             Category category = Category.valueOf(row.getString(5));
             return new ListedRecord(
@@ -144,6 +153,11 @@ public final class AuditReader implements AutoCloseable {
     /** Returns the disk space that the audit tables and their indexes occupy. Reads all other tables. */
     long diskBytes() throws IOException {
         return read(connection -> Queries.number(connection, SELECT_DISK_BYTES));
+    }
+
+    /** Returns the amount by which a chain's stored size exceeds the length of its records. Reads the whole chain. */
+    long overstatedBytes(String chain) throws IOException {
+        return read(connection -> Queries.number(connection, SELECT_OVERSTATED_BYTES, chain));
     }
 
     /** Returns the scopes that have listed records. */

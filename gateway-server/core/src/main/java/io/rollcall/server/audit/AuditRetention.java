@@ -187,8 +187,16 @@ final class AuditRetention {
         if (freedBytes == 0 && batch.size() < BATCH_SIZE) {
             return Optional.empty();
         }
-        ChainHead last = verify(chain, batch);
+        ChainHead last = headOf(batch.get(batch.size() - 1));
         long bytes = batch.stream().mapToLong(row -> row.text().length()).sum();
+        if (!isIntact(chain, batch)) {
+            checkpoints.reportDamage(
+                    chain.name(),
+                    "some of the records " + (chain.deletedSeq() + 1) + " to " + last.seq() + " of chain "
+                            + chain.name() + " were missing or modified when retention deleted them");
+            // Records that were deleted by hand would otherwise count toward the chain's share permanently.
+            bytes += reader.overstatedBytes(chain.name());
+        }
         AuditEvent deletion = AuditEvent.of(clock.instant(), Kind.RECORDS_DELETED)
                 .inChain(chain.name())
                 .with("first_seq", batch.get(0).seq())
@@ -199,25 +207,28 @@ final class AuditRetention {
         return Optional.of(chain.afterDeleting(last.seq(), bytes));
     }
 
-    /** Reports any damage in the records that are about to be deleted, and returns the head of the last record. */
-    private ChainHead verify(Chain chain, List<AuditReader.Row> batch) {
-        ChainHead head = new ChainHead(chain.deletedSeq(), "");
-        boolean isIntact = true;
+    /** Returns whether the batch has valid records that continue from the chain's last deleted record. */
+    private static boolean isIntact(Chain chain, List<AuditReader.Row> batch) {
+        long seq = chain.deletedSeq();
+        String previousHash = null;
         for (AuditReader.Row row : batch) {
-            AuditRecord record = AuditRecord.parse(row.text()).orElse(null);
-            isIntact &= record != null
-                    && record.isHashValid()
-                    && record.seq() == head.seq() + 1
-                    && (head.hash().isEmpty() || record.prev().equals(head.hash()));
-            head = new ChainHead(row.seq(), record == null ? ChainHead.NONE.hash() : record.hash());
+            AuditRecord record = AuditRecord.parse(row.text())
+                    .filter(AuditRecord::isHashValid)
+                    .orElse(null);
+            if (record == null
+                    || record.seq() != seq + 1
+                    || (previousHash != null && !record.prev().equals(previousHash))) {
+                return false;
+            }
+            seq = row.seq();
+            previousHash = record.hash();
         }
-        if (!isIntact) {
-            checkpoints.reportDamage(
-                    chain.name(),
-                    "some of the records " + (chain.deletedSeq() + 1) + " to " + head.seq() + " of chain "
-                            + chain.name() + " were missing or modified when retention deleted them");
-        }
-        return head;
+        return true;
+    }
+
+    private static ChainHead headOf(AuditReader.Row row) {
+        return new ChainHead(
+                row.seq(), AuditRecord.parse(row.text()).map(AuditRecord::hash).orElse(ChainHead.NONE.hash()));
     }
 
     /** The alarm omits the size of a share, from which a tenant could compute the number of namespaces (I1). */

@@ -2,6 +2,7 @@ package io.rollcall.server.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +53,14 @@ final class ChainVerifier {
 
     private static final class ChainState {
         private ChainHead head = ChainHead.NONE;
+
+        /** The first record after the latest gap, and the number of records from there on. */
         private @Nullable AuditRecord first;
+
         private long records;
+
+        /** A warning about the latest damage that the gateway has recorded in this chain. */
+        private @Nullable String warning;
 
         /** The latest gap, from the number of its first record to the head that follows from its last record. */
         private long missingFrom;
@@ -92,6 +99,9 @@ final class ChainVerifier {
         lastRecord = record.toString();
         if (record.hasKind(Kind.RECORDS_DELETED)) {
             acceptDeletion(record, chain);
+        } else if (record.hasKind(Kind.CHAIN_BROKEN)) {
+            chain.warning = "Warning: " + record + " reports earlier damage: "
+                    + Printable.line(record.json().path("message").asText());
         } else if (record.hasKind(Kind.CHECKPOINT) && record.chain().equals(Chain.CHECKPOINTS)) {
             record.checkpointHeads().forEach((name, head) -> advance(name, head, record));
             lastCheckpoint = record.head();
@@ -118,6 +128,9 @@ final class ChainVerifier {
                 chain.missingFrom = chain.head.seq() + 1;
             }
             chain.missingTo = expected;
+            // A forged deletion could leave the oldest records in place, so that the chain seems to be complete.
+            chain.first = null;
+            chain.records = 0;
         }
         chain.head = expected;
         return chain;
@@ -174,7 +187,10 @@ final class ChainVerifier {
         return records;
     }
 
-    /** Returns a sentence for each chain that states where its retained history begins. */
+    /**
+     * Returns a sentence for each chain that states where its unbroken history begins. A warning follows if the gateway
+     * has recorded damage, because retention or a new log may have removed all other evidence of that damage.
+     */
     List<String> summaries() {
         List<String> summaries = new ArrayList<>();
         chains.forEach((name, chain) -> {
@@ -190,6 +206,9 @@ final class ChainVerifier {
                         chain.first.time(),
                         chain.records,
                         deleted));
+            }
+            if (chain.warning != null) {
+                summaries.add(chain.warning);
             }
         });
         return summaries;

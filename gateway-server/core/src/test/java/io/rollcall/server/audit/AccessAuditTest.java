@@ -11,6 +11,7 @@ import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +94,21 @@ class AccessAuditTest extends AuditTrailFixture {
                 failure(Reason.CERTIFICATE_REVOKED, "c0ffee", "spiffe://example.org/ns/alpha/node/1", "revoked"));
         trail.flush();
         assertThat(log.all().get(10).get("serial").asText()).isEqualTo("c0ffee");
+    }
+
+    @Test
+    void i1_certificatesThatClaimANamespace_addNothingToItsChain_andForgedOnesDoNotUseItsRateLimit() throws Exception {
+        String claimed = "spiffe://example.org/ns/alpha/node/1";
+        for (Reason reason : List.of(Reason.CERTIFICATE_UNTRUSTED, Reason.CERTIFICATE_REVOKED)) {
+            for (int i = 0; i < 100; i++) {
+                audit.handshakeFailed(failure(reason, "c0ffee", claimed, "refused"));
+            }
+        }
+        ticker.advance(Duration.ofSeconds(1));
+        trail.flush();
+        assertThat(log.with("chain", "alpha")).isEmpty();
+        assertThat(log.with("reason", "CERTIFICATE_REVOKED")).hasSize(10);
+        assertThat(log.with("event", "summary")).hasSize(2);
     }
 
     /**

@@ -158,6 +158,18 @@ class AuditRetentionTest {
     }
 
     @Test
+    void recordsThatWereDeletedByHand_stopCountingTowardTheLimit() throws Exception {
+        flood("alpha", 3_000);
+        log.sql("DELETE FROM audit_record WHERE chain = 'alpha'");
+        flood("alpha", 10);
+        enforceAfter(Duration.ofSeconds(10));
+        log.write("alpha", "later");
+        enforceAfter(Duration.ofSeconds(10));
+        assertThat(log.words()).contains("later");
+        assertThat(log.raisedAlarms()).containsExactly(Subject.of(AlarmType.AUDIT_BROKEN));
+    }
+
+    @Test
     void aScan_verifies_andHoldsNoSnapshot_whileRetentionDeletesTheRecordsAheadOfIt() throws Exception {
         flood("alpha", 4_000);
         List<String> texts = new ArrayList<>();

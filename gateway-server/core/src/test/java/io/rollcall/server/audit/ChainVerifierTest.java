@@ -137,4 +137,27 @@ class ChainVerifierTest extends AuditTrailFixture {
         recordDeletion("alpha", 3, third);
         assertThat(log.verify()).endsWith("does not continue the chain's earlier deletions");
     }
+
+    private List<String> summaries() throws IOException {
+        ChainVerifier verifier = new ChainVerifier(head);
+        log.texts().forEach(verifier::accept);
+        assertThat(verifier.fault()).isEmpty();
+        return verifier.summaries();
+    }
+
+    @Test
+    void aForgedDeletion_cannotHideAGapBehindTheOldRecordsThatItLeaves() throws Exception {
+        ChainHead third = alpha(3).head();
+        log.sql("DELETE FROM audit_record" + ALPHA + " AND seq = 3");
+        recordDeletion("alpha", 1, third);
+        assertThat(summaries()).anyMatch(line -> line.matches("Chain alpha starts at record 4 .* has 2 records;.*"));
+    }
+
+    @Test
+    void damageThatTheGatewayHasRecorded_isReported() throws Exception {
+        log.audit.checkpoints().reportDamage("alpha", "records were missing");
+        log.flush();
+        assertThat(summaries())
+                .contains("Warning: record 5 of chain alpha reports earlier damage: records were missing");
+    }
 }

@@ -36,15 +36,15 @@ final class EventDescriber {
     private final String namespace;
 
     private EventDescriber(ListedRecord record) {
-        fields = parse(record.text());
+        fields = parse(record);
         kind = KINDS.getOrDefault(text("event"), Kind.CHAIN_BROKEN);
         namespace = record.scope().equals(AuditEvent.GATEWAY_SCOPE) ? "" : record.scope();
     }
 
-    /** A record that cannot be parsed has no fields, and is described as damage to the log. */
-    private static Map<String, Object> parse(String text) {
+    /** A damaged record has no fields, and is described as damage to the log. */
+    private static Map<String, Object> parse(ListedRecord record) {
         try {
-            return JSON.readValue(text, FIELDS);
+            return record.isIntact() ? JSON.readValue(record.text(), FIELDS) : Map.of();
         } catch (IOException e) {
             return Map.of();
         }

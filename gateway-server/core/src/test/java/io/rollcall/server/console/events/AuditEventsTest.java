@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the events that the console reads from the audit log. */
 class AuditEventsTest extends AuditTrailFixture {
@@ -197,10 +199,11 @@ class AuditEventsTest extends AuditTrailFixture {
         assertThat(find(EventQuery.newest(1)).events().get(0).message()).isEqualTo("a?????é");
     }
 
-    @Test
-    void aCorruptedRecord_isListedAsDamage() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"'{'", "'null'", "replace(text, '-01-', '-13-')", "replace(text, 'refusal', 'token')"})
+    void aCorruptedRecord_isListedAsDamage(String corrupted) throws Exception {
         trail.record(refusal("alpha", 1));
-        log.sql("UPDATE audit_record SET text = '{'");
+        log.sql("UPDATE audit_record SET text = " + corrupted);
         assertThat(find(EventQuery.newest(1)).events().get(0).summary()).contains("modified or corrupted");
     }
 
