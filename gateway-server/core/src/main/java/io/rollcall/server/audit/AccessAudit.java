@@ -12,11 +12,11 @@ import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Clock;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -57,31 +57,21 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
     private final Clock clock;
-    private final Map<Refusal, LongAdder> refusals = new EnumMap<>(Refusal.class);
-    private final Map<HandshakeFailure.Reason, LongAdder> handshakes = new EnumMap<>(HandshakeFailure.Reason.class);
+    private final Map<Enum<?>, LongAdder> counts = new ConcurrentHashMap<>();
 
     AccessAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock) {
         this.trail = trail;
         this.limiter = limiter;
         this.clock = clock;
-        for (Refusal refusal : Refusal.values()) {
-            refusals.put(refusal, new LongAdder());
-        }
-        for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
-            handshakes.put(reason, new LongAdder());
-        }
     }
 
-    /** Returns the number of calls refused for this reason since startup. */
-    long count(Refusal refusal) {
-        LongAdder count = refusals.get(refusal);
-        return count == null ? 0 : count.sum();
+    /** Returns the number of times since startup that a call was refused or a handshake failed for this reason. */
+    long count(Enum<?> reason) {
+        return counter(reason).sum();
     }
 
-    /** Returns the number of handshakes that failed for this reason since startup. */
-    long count(HandshakeFailure.Reason reason) {
-        LongAdder count = handshakes.get(reason);
-        return count == null ? 0 : count.sum();
+    private LongAdder counter(Enum<?> reason) {
+        return counts.computeIfAbsent(reason, absent -> new LongAdder());
     }
 
     @Override
@@ -151,10 +141,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
      */
     @Override
     public void handshakeFailed(HandshakeFailure failure) {
-        LongAdder count = handshakes.get(failure.reason());
-        if (count != null) {
-            count.increment();
-        }
+        counter(failure.reason()).increment();
         PresentedCertificate presented = failure.certificate();
         NamespaceName claimed = presented == null ? null : presented.claimedNamespace();
         boolean isSigned = SIGNED_CERTIFICATE_REASONS.contains(failure.reason());
@@ -182,10 +169,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     /** Counts and logs a refused request, which may be a gRPC call or a request in another protocol. */
     void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
-        LongAdder count = refusals.get(reason);
-        if (count != null) {
-            count.increment();
-        }
+        counter(reason).increment();
         if (limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET)) {
             CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
             AuditEvent event = AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace());

@@ -2,6 +2,7 @@ package io.rollcall.server.audit;
 
 import io.rollcall.server.audit.AuditEvent.Category;
 import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.sqlite.Queries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -29,7 +31,7 @@ public final class AuditReader implements AutoCloseable {
     private static final int MAX_IDLE_CONNECTIONS = 3;
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
-    private static final String SELECT_ROWS = "SELECT id, seq, text FROM audit_record ";
+    private static final String AFTER_ID = "WHERE id > ? ORDER BY id";
     private static final String IN_SCOPES = "scope IN " + Queries.LIST + " AND category IN " + Queries.LIST;
 
     /** Finds the distinct scopes with one index lookup each, instead of scanning the index. */
@@ -101,42 +103,30 @@ public final class AuditReader implements AutoCloseable {
 
     /** Passes all records after the given ID to the consumer in order, including those that are added meanwhile. */
     void forEachAfter(long id, RowConsumer consumer) throws IOException {
-        for (long last = id; ; ) {
-            SizeLimit limit = new SizeLimit();
-            for (Row row : rows(SELECT_ROWS + "WHERE id > ? ORDER BY id", Row::of, limit, last)) {
+        List<Row> batch = batch(AFTER_ID, id);
+        while (!batch.isEmpty()) {
+            for (Row row : batch) {
                 consumer.accept(row);
-                last = row.id();
             }
-            if (limit.bytes < MAX_BATCH_BYTES) {
-                return;
-            }
-        }
-    }
-
-    /** Stops a query once its rows have reached the size of a batch. */
-    private static final class SizeLimit implements Predicate<Row> {
-        private long bytes;
-
-        @Override
-        public boolean test(Row row) {
-            bytes += row.text().length();
-            return bytes >= MAX_BATCH_BYTES;
+            boolean isFull =
+                    batch.stream().mapToLong(row -> row.text().length()).sum() >= MAX_BATCH_BYTES;
+            batch = isFull ? batch(AFTER_ID, batch.get(batch.size() - 1).id()) : List.of();
         }
     }
 
     /** Returns one batch of the log's last records, newest first. */
     List<Row> newest() throws IOException {
-        return rows(SELECT_ROWS + "ORDER BY id DESC", Row::of, new SizeLimit());
+        return batch("ORDER BY id DESC");
     }
 
     /** Returns at most one batch of a chain's first records, oldest first. */
     List<Row> oldest(String chain, int limit) throws IOException {
-        return rows(SELECT_ROWS + "WHERE chain = ? ORDER BY seq LIMIT ?", Row::of, new SizeLimit(), chain, limit);
+        return batch("WHERE chain = ? ORDER BY seq LIMIT ?", chain, limit);
     }
 
     /** Returns the record with the given head, or empty if that record is missing or was modified. */
     Optional<AuditRecord> find(String chain, ChainHead head) throws IOException {
-        return rows(SELECT_ROWS + "WHERE chain = ? AND seq = ?", Row::of, row -> true, chain, head.seq()).stream()
+        return batch("WHERE chain = ? AND seq = ? LIMIT 1", chain, head.seq()).stream()
                 .flatMap(row -> AuditRecord.parse(row.text()).stream())
                 .filter(record -> record.head().equals(head) && record.isHashValid())
                 .findFirst();
@@ -162,7 +152,7 @@ public final class AuditReader implements AutoCloseable {
 
     /** Returns the scopes that have listed records. */
     public List<String> scopes() throws IOException {
-        return rows(SELECT_SCOPES, row -> row.getString(1), row -> false);
+        return read(connection -> Queries.strings(connection, SELECT_SCOPES));
     }
 
     /**
@@ -172,8 +162,8 @@ public final class AuditReader implements AutoCloseable {
     public List<ListedRecord> listedBefore(
             long number, String scope, Collection<String> scopes, Set<Category> categories, int limit)
             throws IOException {
-        List<ListedRecord> found =
-                rows(SELECT_LISTED, ListedRecord::of, row -> false, scopes, categories, number, number, scope, limit);
+        List<ListedRecord> found = read(connection -> Queries.rows(
+                connection, SELECT_LISTED, ListedRecord::of, scopes, categories, number, number, scope, limit));
         found.sort(Comparator.comparingLong(ListedRecord::number)
                 .thenComparing(ListedRecord::scope)
                 .reversed());
@@ -185,9 +175,12 @@ public final class AuditReader implements AutoCloseable {
         return read(connection -> Queries.number(connection, SELECT_OLDEST, scopes, EnumSet.allOf(Category.class)));
     }
 
-    private <T> List<T> rows(String sql, Queries.RowMapper<T> mapper, Predicate<T> isLast, Object... parameters)
-            throws IOException {
-        return read(connection -> Queries.rows(connection, sql, mapper, isLast, parameters));
+    /** Returns the records that the SQL clauses select, until their total length reaches the size of a batch. */
+    private List<Row> batch(String clauses, Object... parameters) throws IOException {
+        String sql = "SELECT id, seq, text FROM audit_record " + clauses;
+        AtomicLong bytes = new AtomicLong();
+        Predicate<Row> isLast = row -> bytes.addAndGet(row.text().length()) >= MAX_BATCH_BYTES;
+        return read(connection -> Queries.rowsUntil(connection, sql, Row::of, isLast, parameters));
     }
 
     private interface Query<T> {

@@ -2,6 +2,7 @@ package io.rollcall.server.audit;
 
 import io.rollcall.server.audit.AuditEvent.Category;
 import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.server.store.sqlite.Queries;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -113,18 +114,16 @@ final class AuditTables {
 
     /** Deletes the oldest records of a chain. The same transaction must then append the record of the deletion. */
     void delete(String chain, long lastSeq, long bytes) throws SQLException {
-        update("DELETE FROM audit_record WHERE chain = ? AND seq <= ?", chain, lastSeq);
+        Queries.execute(connection, "DELETE FROM audit_record WHERE chain = ? AND seq <= ?", chain, lastSeq);
         chains.put(chain, chains.computeIfAbsent(chain, Chain::empty).afterDeleting(lastSeq, bytes));
     }
 
     /** Removes records from the Events page. They remain in the log. */
     void unlist(long firstId, long lastUnlistedId) throws SQLException {
-        update("UPDATE audit_record SET category = NULL WHERE id BETWEEN ? AND ?", firstId, lastUnlistedId);
-    }
-
-    private void update(String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            Queries.update(statement, parameters);
-        }
+        Queries.execute(
+                connection,
+                "UPDATE audit_record SET category = NULL WHERE id BETWEEN ? AND ?",
+                firstId,
+                lastUnlistedId);
     }
 }

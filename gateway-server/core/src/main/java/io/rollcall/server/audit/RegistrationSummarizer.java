@@ -64,13 +64,7 @@ final class RegistrationSummarizer {
      * the registration to {@link #add} after committing it.
      */
     boolean needsOwnLine(CommandOutcome outcome) {
-        Change.NodeChanged changed = changed(outcome);
-        boolean[] isFirst = new boolean[1];
-        windows.computeIfAbsent(key(outcome, changed), absent -> {
-            isFirst[0] = true;
-            return new Window(ticker.read());
-        });
-        return isFirst[0];
+        return windows.putIfAbsent(key(outcome, changed(outcome)), new Window(ticker.read())) == null;
     }
 
     void add(CommandOutcome outcome) {

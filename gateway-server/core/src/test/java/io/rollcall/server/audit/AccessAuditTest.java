@@ -107,7 +107,7 @@ class AccessAuditTest extends AuditTrailFixture {
         ticker.advance(Duration.ofSeconds(1));
         trail.flush();
         assertThat(log.with("chain", "alpha")).isEmpty();
-        assertThat(log.with("reason", "CERTIFICATE_REVOKED")).hasSize(10);
+        assertThat(log.with("event", "certificate-refused")).hasSize(20);
         assertThat(log.with("event", "summary")).hasSize(2);
     }
 

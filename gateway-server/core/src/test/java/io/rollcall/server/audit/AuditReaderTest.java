@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.audit.AuditEvent.Category;
 import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.sqlite.Queries;
 import java.io.IOException;
 import java.sql.Connection;
 import java.util.Collections;
@@ -26,7 +27,7 @@ class AuditReaderTest extends AuditTrailFixture {
             });
             long any = Long.MAX_VALUE;
             Object[] parameters = {List.of(scopes), EnumSet.allOf(Category.class), any, any, "", 10};
-            assertThat(Queries.rows(connection, AuditReader.SELECT_LISTED, row -> "", row -> false, parameters))
+            assertThat(Queries.rows(connection, AuditReader.SELECT_LISTED, row -> "", parameters))
                     .hasSize(10);
             Queries.number(connection, AuditReader.SELECT_OLDEST, parameters[0], parameters[1]);
         }

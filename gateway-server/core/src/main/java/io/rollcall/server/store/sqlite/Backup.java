@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.Map;
@@ -39,19 +38,17 @@ public final class Backup {
 
     private static void run(String[] arguments) throws IOException {
         if (arguments.length != 2) {
-            fail("expected two arguments, the gateway's data directory and the backup file", BAD_ARGUMENTS);
+            Program.exit(
+                    NO_BACKUP + "expected two arguments, the gateway's data directory and the backup file",
+                    BAD_ARGUMENTS);
         }
         try {
             Path file = UserPath.of(arguments[1]).toAbsolutePath();
             copy(UserPath.of(arguments[0]), file);
             System.out.printf(Locale.ROOT, "Backup written to %s (%,d bytes)%n", file, Files.size(file));
         } catch (IllegalArgumentException e) {
-            fail("invalid path: " + e.getMessage(), BAD_ARGUMENTS);
+            Program.exit(NO_BACKUP + "invalid path: " + e.getMessage(), BAD_ARGUMENTS);
         }
-    }
-
-    private static void fail(String reason, int code) {
-        Program.exit(NO_BACKUP + reason, code);
     }
 
     /**
@@ -83,9 +80,7 @@ public final class Backup {
                 Schema.current().upgrade(connection);
                 new SqliteSession(connection).fill(namespaces);
                 // Write the registry id last, so that an unfinished file cannot be restored.
-                Sqlite.inTransaction(
-                        connection,
-                        statement -> DatabaseFile.mark(statement, RegistryIds.newId(random), DatabaseFile.BACKUP));
+                DatabaseFile.mark(connection, RegistryIds.newId(random), DatabaseFile.BACKUP);
             }
         });
     }
@@ -141,11 +136,9 @@ public final class Backup {
         try (Connection original = Sqlite.connect(store)) {
             Sqlite.checkRegistry(store, original);
             // Open the copy without a write-ahead log, so that the backup remains a single file.
-            try (Connection copy = Sqlite.connectWithoutWal(unfinished);
-                    PreparedStatement attach = copy.prepareStatement("ATTACH ? AS original")) {
-                attach.setString(1, store.path().toUri() + "?mode=ro");
-                attach.execute();
-                Sqlite.inTransaction(copy, statement -> copyTables(copy));
+            try (Connection copy = Sqlite.connectWithoutWal(unfinished)) {
+                Queries.execute(copy, "ATTACH ? AS original", store.path().toUri() + "?mode=ro");
+                Sqlite.inTransaction(copy, Backup::copyTables);
             } catch (SQLException e) {
                 throw Sqlite.failure(unfinished, e);
             }
@@ -157,15 +150,15 @@ public final class Backup {
     /** Copies the schema and the registry's rows. VACUUM INTO would also copy the much larger audit log. */
     private static void copyTables(Connection copy) throws SQLException {
         String schema = " FROM original.sqlite_schema WHERE ";
-        for (String create : Sqlite.queryStrings(copy, "SELECT sql" + schema + "sql IS NOT NULL ORDER BY rowid")) {
-            Sqlite.execute(copy, create);
+        for (String create : Queries.strings(copy, "SELECT sql" + schema + "sql IS NOT NULL ORDER BY rowid")) {
+            Queries.execute(copy, create);
         }
-        for (String table : Sqlite.queryStrings(
-                copy, "SELECT quote(name)" + schema + "type = 'table' AND name NOT GLOB 'audit_*'")) {
-            Sqlite.execute(copy, "INSERT INTO main." + table + " SELECT * FROM original." + table);
+        for (String table :
+                Queries.strings(copy, "SELECT quote(name)" + schema + "type = 'table' AND name NOT GLOB 'audit_*'")) {
+            Queries.execute(copy, "INSERT INTO main." + table + " SELECT * FROM original." + table);
         }
-        Sqlite.execute(copy, "PRAGMA user_version = " + Sqlite.queryInt(copy, "PRAGMA original.user_version"));
+        Queries.execute(copy, "PRAGMA user_version = " + Queries.number(copy, "PRAGMA original.user_version"));
         // The first gateway that opens a file with this mark assigns a new registry id.
-        Sqlite.execute(copy, "PRAGMA application_id = " + DatabaseFile.BACKUP);
+        Queries.execute(copy, "PRAGMA application_id = " + DatabaseFile.BACKUP);
     }
 }

@@ -53,11 +53,11 @@ final class BackupAdoption {
     }
 
     /** The content that was read from the database, either including or ignoring the changes in the write-ahead log. */
-    private record Content(int applicationId, String registryId, Map<NamespaceName, StoredNamespace> namespaces) {
+    private record Content(long applicationId, String registryId, Map<NamespaceName, StoredNamespace> namespaces) {
         static Content read(Connection connection) throws SQLException, IOException {
             return new Content(
-                    Sqlite.queryInt(connection, "PRAGMA application_id"),
-                    Sqlite.queryString(connection, "SELECT id FROM registry"),
+                    Queries.number(connection, "PRAGMA application_id"),
+                    Queries.strings(connection, "SELECT id FROM registry").get(0),
                     new SqliteReader(connection).read());
         }
 
@@ -129,7 +129,7 @@ final class BackupAdoption {
 
     private Content readWithLog() throws IOException {
         try (Connection connection = Sqlite.connectReadOnly(file)) {
-            Sqlite.checkIntegrity(file, connection);
+            Sqlite.checkRegistry(file, connection);
             return Content.read(connection);
         } catch (SQLException | IOException e) {
             throw foreignLog("the backup becomes unreadable when the log is applied", e);
@@ -177,7 +177,7 @@ final class BackupAdoption {
                 Files.copy(file.path(), copy);
             }
             try (Connection connection = Sqlite.connectWithoutWal(adopting)) {
-                Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, id));
+                DatabaseFile.mark(connection, id, DatabaseFile.LIVE);
                 Sqlite.switchToWal(connection);
             }
             DurableFiles.force(adopting.path());
@@ -196,7 +196,7 @@ final class BackupAdoption {
 
     private void checkpointLog() throws SQLException, IOException {
         try (Connection connection = Sqlite.connect(file)) {
-            if (Sqlite.queryInt(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
+            if (Queries.number(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
                 throw new IOException(
                         file.path() + " is in use; stop the process that has it open, and restart the gateway");
             }

@@ -54,15 +54,15 @@ public final class Database implements AutoCloseable {
      * @throws IOException if the transaction failed; the message explains what to do
      */
     public void commit(Work work) throws IOException {
-        use(open -> Sqlite.inTransaction(open, statement -> work.run(open)));
+        use(open -> Sqlite.inTransaction(open, work));
     }
 
     /** Like {@link #commit}, but the transaction becomes durable only with the next {@code commit} or {@link #sync}. */
     public void commitWithoutSync(Work work) throws IOException {
         use(open -> {
-            Sqlite.execute(open, "PRAGMA synchronous = NORMAL");
-            Sqlite.inTransaction(open, statement -> work.run(open));
-            Sqlite.execute(open, "PRAGMA synchronous = FULL");
+            Queries.execute(open, "PRAGMA synchronous = NORMAL");
+            Sqlite.inTransaction(open, work);
+            Queries.execute(open, "PRAGMA synchronous = FULL");
         });
     }
 

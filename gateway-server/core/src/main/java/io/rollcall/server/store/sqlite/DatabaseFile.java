@@ -10,8 +10,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,17 +64,15 @@ final class DatabaseFile {
     }
 
     /**
-     * Marks the database as a live store, as opposed to a backup, and sets its registry id. Must be called in a
-     * transaction.
+     * Sets the registry id, and marks the database, in one transaction.
+     *
+     * @param applicationId {@link #LIVE} or {@link #BACKUP}
      */
-    static void markLive(Statement statement, String registryId) throws SQLException {
-        mark(statement, registryId, LIVE);
-    }
-
-    /** Like {@link #markLive}, but sets the given application id. */
-    static void mark(Statement statement, String registryId, int applicationId) throws SQLException {
-        statement.execute("INSERT OR REPLACE INTO registry (one, id) VALUES (1, '" + registryId + "')");
-        statement.execute("PRAGMA application_id = " + applicationId);
+    static void mark(Connection connection, String registryId, int applicationId) throws SQLException, IOException {
+        Sqlite.inTransaction(connection, open -> {
+            Queries.execute(open, "INSERT OR REPLACE INTO registry (one, id) VALUES (1, ?)", registryId);
+            Queries.execute(open, "PRAGMA application_id = " + applicationId);
+        });
     }
 
     Path path() {

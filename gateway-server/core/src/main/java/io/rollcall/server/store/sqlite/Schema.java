@@ -121,7 +121,7 @@ final class Schema {
      * @throws IOException if the database was written by a newer gateway; the message explains what to do
      */
     int requireSupported(Connection connection) throws SQLException, IOException {
-        int version = Sqlite.queryInt(connection, "PRAGMA user_version");
+        int version = (int) Queries.number(connection, "PRAGMA user_version");
         if (version > steps.size()) {
             throw new IOException("the store was written by a newer gateway (it has schema version " + version
                     + ", but this gateway supports only up to version " + steps.size()
@@ -131,11 +131,11 @@ final class Schema {
     }
 
     private void upgradeFrom(int version, Connection connection) throws SQLException, IOException {
-        Sqlite.inTransaction(connection, statement -> {
+        Sqlite.inTransaction(connection, open -> {
             for (String sql : steps.get(version)) {
-                statement.execute(sql);
+                Queries.execute(open, sql);
             }
-            statement.execute("PRAGMA user_version = " + (version + 1));
+            Queries.execute(open, "PRAGMA user_version = " + (version + 1));
         });
     }
 }

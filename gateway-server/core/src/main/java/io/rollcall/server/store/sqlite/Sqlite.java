@@ -3,10 +3,8 @@ package io.rollcall.server.store.sqlite;
 import io.rollcall.server.ops.system.OpenFiles;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
@@ -110,7 +108,7 @@ final class Sqlite {
      * the read-only checks at startup could not roll back after a crash.
      */
     static void switchToWal(Connection connection) throws SQLException {
-        queryString(connection, "PRAGMA journal_mode = WAL");
+        Queries.execute(connection, "PRAGMA journal_mode = WAL");
     }
 
     /**
@@ -129,22 +127,17 @@ final class Sqlite {
      * Runs statements in one transaction. BEGIN and COMMIT are issued explicitly, because the driver's own transaction
      * handling would hold the database lock between transactions.
      */
-    static void inTransaction(Connection connection, Work work) throws SQLException, IOException {
+    static void inTransaction(Connection connection, Database.Work work) throws SQLException, IOException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("BEGIN IMMEDIATE");
             try {
-                work.run(statement);
+                work.run(connection);
                 statement.execute("COMMIT");
             } catch (SQLException | IOException | RuntimeException e) {
                 rollBack(statement, e);
                 throw e;
             }
         }
-    }
-
-    /** The body of a transaction. */
-    interface Work {
-        void run(Statement statement) throws SQLException, IOException;
     }
 
     private static void rollBack(Statement statement, Exception failure) {
@@ -156,47 +149,23 @@ final class Sqlite {
         }
     }
 
-    static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
-    /** Returns the first column of all rows. */
-    static List<String> queryStrings(Connection connection, String query) throws SQLException {
-        List<String> values = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            while (row.next()) {
-                values.add(row.getString(1));
-            }
-        }
-        return values;
-    }
-
-    static int queryInt(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.getInt(1);
-        }
-    }
-
     /** @throws IOException if the database is corrupt or has no tables; the message explains what to do */
     static void checkIntegrity(DatabaseFile file, Connection connection) throws SQLException, IOException {
-        long bytes = (long) queryInt(connection, "PRAGMA page_count") * queryInt(connection, "PRAGMA page_size");
+        long bytes = Queries.number(connection, "PRAGMA page_count") * Queries.number(connection, "PRAGMA page_size");
         // The argument of quick_check is either the maximum number of errors or the name of a table.
         List<String> arguments = bytes <= MAX_FULLY_CHECKED_BYTES
                 ? List.of("1")
-                : queryStrings(
+                : Queries.strings(
                         connection,
                         "SELECT quote(name) FROM sqlite_schema WHERE type = 'table' AND name != 'audit_record'");
         for (String argument : arguments) {
-            String result = queryString(connection, "PRAGMA quick_check(" + argument + ")");
+            String result = Queries.strings(connection, "PRAGMA quick_check(" + argument + ")")
+                    .get(0);
             if (!"ok".equals(result)) {
                 throw file.damaged(result);
             }
         }
-        if (queryInt(connection, "PRAGMA user_version") == 0) {
+        if (Queries.number(connection, "PRAGMA user_version") == 0) {
             throw file.damaged("it has no Rollcall tables");
         }
     }
@@ -204,15 +173,8 @@ final class Sqlite {
     /** Like {@link #checkIntegrity}, but also requires a registry that was completely written, and so has an id. */
     static void checkRegistry(DatabaseFile file, Connection connection) throws SQLException, IOException {
         checkIntegrity(file, connection);
-        if (queryInt(connection, "SELECT count(*) FROM registry") == 0) {
+        if (Queries.number(connection, "SELECT count(*) FROM registry") == 0) {
             throw file.damaged("it has no registry id, possibly because writing it was interrupted");
-        }
-    }
-
-    static String queryString(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.getString(1);
         }
     }
 

@@ -1,15 +1,13 @@
 package io.rollcall.server.store.sqlite;
 
+import com.google.common.collect.ImmutableMap;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,15 +85,12 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      */
     @Override
     public synchronized Map<String, String> all(Kind kind, Listener listener) throws IOException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT key, json FROM record WHERE kind = ?")) {
-            query.setString(1, kind.name());
-            Map<String, String> records = new HashMap<>();
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    records.put(row.getString(1), row.getString(2));
-                }
-            }
-            return records;
+        try {
+            return ImmutableMap.copyOf(Queries.rows(
+                    connection,
+                    "SELECT key, json FROM record WHERE kind = ?",
+                    row -> Map.entry(row.getString(1), row.getString(2)),
+                    kind.name()));
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
@@ -103,13 +98,10 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
 
     @Override
     public synchronized @Nullable String get(Kind kind, String key) throws IOException {
-        try (PreparedStatement query =
-                connection.prepareStatement("SELECT json FROM record WHERE kind = ? AND key = ?")) {
-            query.setString(1, kind.name());
-            query.setString(2, key);
-            try (ResultSet row = query.executeQuery()) {
-                return row.next() ? row.getString(1) : null;
-            }
+        try {
+            List<String> found =
+                    Queries.strings(connection, "SELECT json FROM record WHERE kind = ? AND key = ?", kind.name(), key);
+            return found.isEmpty() ? null : found.get(0);
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
@@ -124,20 +116,15 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
             }
         }
         try {
-            execute("BEGIN IMMEDIATE");
-            for (Change change : changes) {
-                if (change.isWrite()) {
-                    write(change);
+            Sqlite.inTransaction(connection, open -> {
+                for (Change change : changes) {
+                    if (change.isWrite()) {
+                        write(change);
+                    }
                 }
-            }
-            execute("COMMIT");
+            });
             return true;
         } catch (SQLException e) {
-            try {
-                execute("ROLLBACK");
-            } catch (SQLException alreadyRolledBack) {
-                e.addSuppressed(alreadyRolledBack);
-            }
             throw Sqlite.failure(file, e);
         }
     }
@@ -146,18 +133,14 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
         String kind = change.kind().name();
         String json = change.replacement();
         if (json == null) {
-            execute("DELETE FROM record WHERE kind = ? AND key = ?", kind, change.key());
+            Queries.execute(connection, "DELETE FROM record WHERE kind = ? AND key = ?", kind, change.key());
         } else {
-            execute("INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)", kind, change.key(), json);
-        }
-    }
-
-    private void execute(String sql, String... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setString(i + 1, values[i]);
-            }
-            statement.executeUpdate();
+            Queries.execute(
+                    connection,
+                    "INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)",
+                    kind,
+                    change.key(),
+                    json);
         }
     }
 

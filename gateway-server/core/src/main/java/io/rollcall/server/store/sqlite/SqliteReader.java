@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -35,7 +36,7 @@ final class SqliteReader {
     /** @param connection a connection to a database of the current or an earlier schema version */
     SqliteReader(Connection connection) throws SQLException {
         this.connection = connection;
-        this.hasBranches = Sqlite.queryInt(connection, "PRAGMA user_version") >= Schema.WITH_BRANCHES;
+        this.hasBranches = Queries.number(connection, "PRAGMA user_version") >= Schema.WITH_BRANCHES;
     }
 
     Map<NamespaceName, StoredNamespace> read() throws SQLException, IOException {
@@ -51,7 +52,7 @@ final class SqliteReader {
         }
         for (String table : List.of("node", "ended")) {
             String orphans = "SELECT count(*) FROM " + table + " WHERE namespace NOT IN (SELECT number FROM namespace)";
-            if (Sqlite.queryInt(connection, orphans) > 0) {
+            if (Queries.number(connection, orphans) > 0) {
                 throw new IOException("it has nodes of a namespace whose own row is missing");
             }
         }
@@ -59,34 +60,20 @@ final class SqliteReader {
     }
 
     private StoredNamespace read(int number, String name, NamespaceBody body) throws SQLException, IOException {
-        NodeSink nodes = new NodeSink();
-        forEach("SELECT id, body, checksum FROM node WHERE namespace = ? ORDER BY id", Row.NODE, number, name, nodes);
-        EndedSessionSink ended = new EndedSessionSink();
-        forEach("SELECT id, body, checksum FROM ended WHERE namespace = ?", Row.ENDED, number, name, ended);
-        NodeMap byId = NodeMap.of(nodes.ascending);
-        LogEntrySink entries = new LogEntrySink(byId);
-        forEach(
-                "SELECT revision, body, checksum FROM step WHERE namespace = ? ORDER BY revision",
-                Row.LOG_ENTRY,
-                number,
-                name,
-                entries);
-        BranchSink branches = new BranchSink();
+        NodeMap nodes = nodes(number, name);
+        List<LogEntry> history = history(number, name, nodes);
+        List<Branches.Branch> branches = new ArrayList<>();
         if (hasBranches) {
-            forEach(
-                    "SELECT first, body, checksum FROM branch WHERE namespace = ? ORDER BY first",
-                    Row.BRANCH,
-                    number,
-                    name,
-                    branches);
+            rows(Row.BRANCH, "first", number, name)
+                    .forEach((first, branch) -> branches.add(new Branches.Branch(branch.number(), first)));
         }
         NamespaceState state = NamespaceState.of(
                 body.revision(),
                 body.bootstrap(),
                 body.leader(),
-                byId,
-                ended.endedSessions,
-                Branches.of(branches.oldestFirst));
+                nodes,
+                endedSessions(number, name),
+                Branches.of(branches));
         require(name, state.nodes().size() == body.nodes(), "has a node count that does not match its stored rows");
         require(
                 name,
@@ -94,90 +81,77 @@ final class SqliteReader {
                 "has an ended-session count that does not match its stored rows");
         require(
                 name,
-                body.branches() == null || body.branches() == branches.oldestFirst.size(),
+                body.branches() == null || body.branches() == branches.size(),
                 "has a branch count that does not match its stored rows");
         require(
                 name,
-                entries.oldestFirst.isEmpty() || entries.next == body.revision() + 1,
+                history.isEmpty() || history.get(history.size() - 1).revision() == body.revision(),
                 "has a change log whose last entry is not at the namespace's current revision");
-        return new StoredNamespace(state, entries.oldestFirst);
+        return new StoredNamespace(state, history);
     }
 
-    private <T> void forEach(String query, Row<T> row, int number, String name, Sink<T> sink)
+    private NodeMap nodes(int number, String name) throws SQLException, IOException {
+        Map<Long, Node> nodes = rows(Row.NODE, "id", number, name);
+        for (Map.Entry<Long, Node> row : nodes.entrySet()) {
+            if (row.getValue().id().value() != row.getKey()) {
+                throw outOfSequence(name, Row.NODE, row.getKey());
+            }
+        }
+        return NodeMap.of(List.copyOf(nodes.values()));
+    }
+
+    private EndedSessions endedSessions(int number, String name) throws SQLException, IOException {
+        EndedSessions ended = EndedSessions.none();
+        for (Map.Entry<Long, SessionEnd[]> row :
+                rows(Row.ENDED, "id", number, name).entrySet()) {
+            ended = ended.with(NodeId.of(row.getKey().intValue()), List.of(row.getValue()));
+        }
+        return ended;
+    }
+
+    private List<LogEntry> history(int number, String name, NodeMap nodes) throws SQLException, IOException {
+        List<LogEntry> history = new ArrayList<>();
+        long previous = 0;
+        for (Map.Entry<Long, Row.LogEntryBody> row :
+                rows(Row.LOG_ENTRY, "revision", number, name).entrySet()) {
+            long revision = row.getKey();
+            if (!history.isEmpty() && revision != previous + 1) {
+                throw outOfSequence(name, Row.LOG_ENTRY, revision);
+            }
+            history.add(row.getValue().at(revision, nodes));
+            previous = revision;
+        }
+        return history;
+    }
+
+    /** Returns a namespace's rows of one table, in the order of their keys. */
+    private <T> Map<Long, T> rows(Row<T> row, String keyColumn, int number, String name)
             throws SQLException, IOException {
-        try (PreparedStatement statement = connection.prepareStatement(query)) {
+        Map<Long, T> rows = new LinkedHashMap<>();
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT " + keyColumn + ", body, checksum FROM " + row.table() + " WHERE namespace = ? ORDER BY 1")) {
             statement.setInt(1, number);
             try (ResultSet result = statement.executeQuery()) {
-                while (result.next()) {
+                for (long previous = Long.MIN_VALUE; result.next(); previous = result.getLong(1)) {
                     long key = result.getLong(1);
-                    if (!sink.accept(key, row.read(name, key, result.getBytes(2), result.getLong(3)))) {
-                        throw new IOException("namespace " + name + " has a row out of sequence (table \"" + row.table()
-                                + "\", key " + key + ")");
+                    rows.put(key, row.read(name, key, result.getBytes(2), result.getLong(3)));
+                    if (key <= previous) {
+                        throw outOfSequence(name, row, key);
                     }
                 }
             }
         }
+        return rows;
+    }
+
+    private static IOException outOfSequence(String name, Row<?> row, long key) {
+        return new IOException(
+                "namespace " + name + " has a row out of sequence (table \"" + row.table() + "\", key " + key + ")");
     }
 
     private static void require(String namespace, boolean condition, String problem) throws IOException {
         if (!condition) {
             throw new IOException("namespace " + namespace + " " + problem);
-        }
-    }
-
-    /** Consumes rows in key order. {@code accept} returns false if a row is out of sequence. */
-    private interface Sink<T> {
-        boolean accept(long key, T value) throws IOException;
-    }
-
-    private static final class NodeSink implements Sink<Node> {
-        private final List<Node> ascending = new ArrayList<>();
-        private long last;
-
-        @Override
-        public boolean accept(long key, Node node) {
-            boolean isValid = node.id().value() == key && key > last;
-            ascending.add(node);
-            last = key;
-            return isValid;
-        }
-    }
-
-    private static final class EndedSessionSink implements Sink<SessionEnd[]> {
-        private EndedSessions endedSessions = EndedSessions.none();
-
-        @Override
-        public boolean accept(long key, SessionEnd[] newestFirst) {
-            endedSessions = endedSessions.with(NodeId.of((int) key), List.of(newestFirst));
-            return true;
-        }
-    }
-
-    private static final class BranchSink implements Sink<Row.BranchBody> {
-        private final List<Branches.Branch> oldestFirst = new ArrayList<>();
-
-        @Override
-        public boolean accept(long first, Row.BranchBody body) {
-            oldestFirst.add(new Branches.Branch(body.number(), first));
-            return true;
-        }
-    }
-
-    private static final class LogEntrySink implements Sink<Row.LogEntryBody> {
-        private final NodeMap current;
-        private final List<LogEntry> oldestFirst = new ArrayList<>();
-        private long next;
-
-        LogEntrySink(NodeMap current) {
-            this.current = current;
-        }
-
-        @Override
-        public boolean accept(long revision, Row.LogEntryBody body) throws IOException {
-            boolean isNext = oldestFirst.isEmpty() || revision == next;
-            oldestFirst.add(body.at(revision, current));
-            next = revision + 1;
-            return isNext;
         }
     }
 }

@@ -86,7 +86,7 @@ final class SqliteSession {
 
     /** Writes whole namespaces into an empty database. */
     void fill(Map<NamespaceName, StoredNamespace> namespaces) throws SQLException, IOException {
-        Sqlite.inTransaction(connection, statement -> {
+        Sqlite.inTransaction(connection, open -> {
             for (Map.Entry<NamespaceName, StoredNamespace> namespace : namespaces.entrySet()) {
                 fill(namespace.getKey(), namespace.getValue());
             }
@@ -127,7 +127,7 @@ final class SqliteSession {
             if (node.isPresent()) {
                 put(putNode, Row.NODE, number, name, id.value(), node.get());
             } else {
-                run(dropNode, number, id.value());
+                Queries.update(dropNode, number, id.value());
             }
             if (touched.getValue()) {
                 put(putEnded, Row.ENDED, number, name, id.value(), ended(after, id));
@@ -142,7 +142,8 @@ final class SqliteSession {
         }
         writeBranches(
                 number, name, after.branches().oldestFirst(), entries.get(0).revision());
-        run(dropEntries, number, retention.add(entries, entry -> sizes.getOrDefault(entry.revision(), 0)) - 1);
+        Queries.update(
+                dropEntries, number, retention.add(entries, entry -> sizes.getOrDefault(entry.revision(), 0)) - 1);
         putNamespace(number, name, NamespaceBody.of(after));
     }
 
@@ -155,7 +156,7 @@ final class SqliteSession {
         for (Branches.Branch branch : branches) {
             if (branch.first() >= firstOfBatch) {
                 put(putBranch, Row.BRANCH, number, name, branch.first(), new BranchBody(branch.number()));
-                run(dropBranches, number, branches.get(0).first());
+                Queries.update(dropBranches, number, branches.get(0).first());
             }
         }
     }
@@ -165,7 +166,7 @@ final class SqliteSession {
      * branch that covers its whole history.
      */
     void assignInitialBranches(SecureRandom random) throws SQLException, IOException {
-        Sqlite.inTransaction(connection, statement -> {
+        Sqlite.inTransaction(connection, open -> {
             for (Map.Entry<NamespaceName, Integer> namespace : numbers.entrySet()) {
                 put(
                         putBranch,
@@ -180,22 +181,14 @@ final class SqliteSession {
 
     private void putNamespace(int number, String name, NamespaceBody body) throws SQLException, IOException {
         String text = Row.NAMESPACE.write(body);
-        putNamespace.setInt(1, number);
-        putNamespace.setString(2, name);
-        putNamespace.setString(3, text);
-        putNamespace.setLong(4, Row.NAMESPACE.checksum(name, number, text));
-        putNamespace.executeUpdate();
+        Queries.update(putNamespace, number, name, text, Row.NAMESPACE.checksum(name, number, text));
     }
 
     /** Writes one row, and returns the length of its JSON body. */
     private static <T> int put(PreparedStatement statement, Row<T> row, int number, String name, long key, T value)
             throws SQLException, IOException {
         String body = row.write(value);
-        statement.setInt(1, number);
-        statement.setLong(2, key);
-        statement.setString(3, body);
-        statement.setLong(4, row.checksum(name, key, body));
-        statement.executeUpdate();
+        Queries.update(statement, number, key, body, row.checksum(name, key, body));
         return body.length();
     }
 
@@ -216,11 +209,5 @@ final class SqliteSession {
             retained.put(namespace, cached);
         }
         return cached;
-    }
-
-    private static void run(PreparedStatement statement, int number, long key) throws SQLException {
-        statement.setInt(1, number);
-        statement.setLong(2, key);
-        statement.executeUpdate();
     }
 }

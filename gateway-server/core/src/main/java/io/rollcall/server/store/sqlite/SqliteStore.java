@@ -161,10 +161,10 @@ public final class SqliteStore implements RegistryStore {
 
     /** Returns the registry id. If the store is new, an id is generated and stored first. */
     private static String registryId(Connection connection, SecureRandom random) throws SQLException, IOException {
-        if (Sqlite.queryInt(connection, "PRAGMA application_id") != DatabaseFile.LIVE) {
-            Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, RegistryIds.newId(random)));
+        if (Queries.number(connection, "PRAGMA application_id") != DatabaseFile.LIVE) {
+            DatabaseFile.mark(connection, RegistryIds.newId(random), DatabaseFile.LIVE);
         }
-        return Sqlite.queryString(connection, "SELECT id FROM registry");
+        return Queries.strings(connection, "SELECT id FROM registry").get(0);
     }
 
     @Override
@@ -203,7 +203,7 @@ public final class SqliteStore implements RegistryStore {
                     file.path() + " is on a full disk (" + freeBytes + " bytes free); make more disk space available");
         }
         // This statement writes a page, but changes no data.
-        database.commit(connection -> Sqlite.execute(connection, "UPDATE registry SET id = id"));
+        database.commit(connection -> Queries.execute(connection, "UPDATE registry SET id = id"));
     }
 
     private SqliteSession session(Connection connection) throws SQLException {

@@ -123,8 +123,8 @@ class BackupAdoptionTest {
     private Path adoptedInItsLog(Path copy, String id, NamespaceChanges changes) throws IOException, SQLException {
         Path directory = restored(copy, "adopted in its log");
         try (Connection connection = Sqlite.connect(DatabaseFile.in(directory))) {
-            Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, id));
-            Sqlite.inTransaction(connection, statement -> new SqliteSession(connection).write(List.of(changes)));
+            DatabaseFile.mark(connection, id, DatabaseFile.LIVE);
+            Sqlite.inTransaction(connection, open -> new SqliteSession(open).write(List.of(changes)));
             return copyAsIfKilled(directory, "left by an earlier build");
         }
     }
@@ -265,7 +265,7 @@ class BackupAdoptionTest {
         DatabaseFile file = DatabaseFile.in(restored(backup(), "restored"));
         new BackupAdoption(file, Schema.current()).adopt(new SecureRandom());
         try (Connection connection = Sqlite.connectReadOnly(file)) {
-            assertThat(Sqlite.queryString(connection, "PRAGMA journal_mode")).isEqualTo("wal");
+            assertThat(Queries.strings(connection, "PRAGMA journal_mode")).containsExactly("wal");
         }
     }
 }

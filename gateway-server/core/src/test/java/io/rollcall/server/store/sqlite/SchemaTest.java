@@ -79,7 +79,7 @@ class SchemaTest {
         steps.add(List.of("CREATE TABLE later (a)"));
         try (Connection connection = Sqlite.connect(DatabaseFile.in(dir))) {
             first.upgrade(connection);
-            Sqlite.inTransaction(connection, statement -> DatabaseFile.markLive(statement, "0123456789abcdef"));
+            DatabaseFile.mark(connection, "0123456789abcdef", DatabaseFile.LIVE);
         }
         try (SqliteStore store = SqliteStore.open(dir, new SecureRandom(), new Schema(steps))) {
             assertThat(store.load()).isEmpty();

@@ -1,4 +1,4 @@
-package io.rollcall.server.audit;
+package io.rollcall.server.store.sqlite;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.sql.Connection;
@@ -12,32 +12,51 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs SQL statements with parameters. */
-final class Queries {
+public final class Queries {
     /** The placeholder for a parameter that is a collection, for use after {@code IN}. */
-    static final String LIST = "(SELECT value FROM json_each(?))";
+    public static final String LIST = "(SELECT value FROM json_each(?))";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private Queries() {}
 
     /** Converts the current row of a result. */
-    interface RowMapper<T> {
+    public interface RowMapper<T> {
         T map(ResultSet row) throws SQLException;
     }
 
-    static void update(PreparedStatement statement, @Nullable Object... parameters) throws SQLException {
+    /** Runs a statement once, and ignores its result. */
+    public static void execute(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, parameters);
+            statement.execute();
+        }
+    }
+
+    public static void update(PreparedStatement statement, @Nullable Object... parameters) throws SQLException {
         bind(statement, parameters);
         statement.executeUpdate();
     }
 
-    /** Returns the result of an aggregate query, or 0 if the result is null. */
-    static long number(Connection connection, String sql, Object... parameters) throws SQLException {
-        return rows(connection, sql, row -> row.getLong(1), row -> true, parameters)
-                .get(0);
+    /** Returns the first value of a query, or 0 if that value is null or there is no row. */
+    public static long number(Connection connection, String sql, Object... parameters) throws SQLException {
+        return rows(connection, sql, row -> row.getLong(1), parameters).stream()
+                .findFirst()
+                .orElse(0L);
+    }
+
+    /** Returns the first column of all rows. */
+    public static List<String> strings(Connection connection, String sql, Object... parameters) throws SQLException {
+        return rows(connection, sql, row -> row.getString(1), parameters);
+    }
+
+    public static <T> List<T> rows(Connection connection, String sql, RowMapper<T> mapper, Object... parameters)
+            throws SQLException {
+        return rowsUntil(connection, sql, mapper, row -> false, parameters);
     }
 
     /** Returns the rows of a query, up to and including the first row that {@code isLast} accepts. */
-    static <T> List<T> rows(
+    public static <T> List<T> rowsUntil(
             Connection connection, String sql, RowMapper<T> mapper, Predicate<T> isLast, Object... parameters)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
