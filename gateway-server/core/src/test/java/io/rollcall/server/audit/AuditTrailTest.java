@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests synchronous and queued writes, including their behavior while the log is unwritable. */
 class AuditTrailTest extends AuditTrailFixture {
-    private static final AuditRateLimiter.Budget ZERO_BUDGET = new AuditRateLimiter.Budget(0, 0);
+    private static final AuditRateLimiter.Budget ONE_PER_HOUR = new AuditRateLimiter.Budget(1, 1.0 / 3_600);
 
     @BeforeEach
     void setUp() throws Exception {
@@ -95,9 +95,11 @@ class AuditTrailTest extends AuditTrailFixture {
         for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 1; i++) {
             trail.enqueue(TestLog.event("note"));
         }
+        assertThat(limiter.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ONE_PER_HOUR))
+                .isTrue();
         for (int outage = 0; outage < 3; outage++) {
             assertThatThrownBy(trail::flush).isInstanceOf(IOException.class);
-            assertThat(limiter.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ZERO_BUDGET))
+            assertThat(limiter.tryAcquire(AuditEvent.Kind.REFUSAL, null, "X", ONE_PER_HOUR))
                     .isFalse();
             ticker.advance(Duration.ofSeconds(2));
         }
