@@ -35,7 +35,7 @@ final class AuditStream implements AutoCloseable {
     private final Duration closeTimeout;
     private final Thread thread = new Thread(this::run, "audit-stdout");
     private final CountDownLatch closed = new CountDownLatch(1);
-    private long position;
+    private volatile long position;
 
     /**
      * Must be called before the startup is recorded, because a stream without a saved position begins after the log's
@@ -102,12 +102,12 @@ final class AuditStream implements AutoCloseable {
     }
 
     /** Overwrites the file in place with a number of fixed width, so that a crash cannot leave the file empty. */
-    private void savePosition() throws IOException {
+    private synchronized void savePosition() throws IOException {
         Files.writeString(positionFile, String.format(Locale.ROOT, "%018d\n", position), StandardOpenOption.WRITE);
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         closed.countDown();
         try {
             thread.join(closeTimeout.toMillis());
@@ -116,6 +116,7 @@ final class AuditStream implements AutoCloseable {
         }
         if (thread.isAlive()) {
             log.warn("standard output is blocked; the remaining audit records are streamed after the next start");
+            savePosition();
         }
     }
 }

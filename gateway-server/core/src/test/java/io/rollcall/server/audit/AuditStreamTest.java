@@ -42,24 +42,28 @@ class AuditStreamTest extends AuditTrailFixture {
     }
 
     @Test
-    void aBlockedPipe_blocksNeitherWritesNorShutdown_andLosesNothing() throws Exception {
+    void aBlockedPipe_blocksNeitherWritesNorShutdown_andNothingIsLostOrRepeated() throws Exception {
         CompletableFuture<Void> blocked = new CompletableFuture<>();
         CompletableFuture<Void> broken = new CompletableFuture<>();
         OutputStream pipe = new OutputStream() {
             @Override
-            public void write(int unused) throws IOException {
+            public void write(int character) throws IOException {
+                if (!received.toString(StandardCharsets.UTF_8).endsWith("\n")) { // the pipe holds one line
+                    received.write(character);
+                    return;
+                }
                 blocked.complete(null);
                 broken.join();
                 throw new IOException("broken pipe");
             }
         };
         AuditStream stream = start(pipe, Duration.ofMillis(1));
-        log.write("alpha", "a");
+        log.write("alpha", "fits", "a");
         blocked.join();
         log.write("alpha", "b");
         stream.close();
         broken.complete(null);
         start(received, Duration.ofMinutes(1)).close();
-        assertThat(receivedLines()).hasSize(2).isEqualTo(log.texts());
+        assertThat(receivedLines()).hasSize(3).isEqualTo(log.texts());
     }
 }
