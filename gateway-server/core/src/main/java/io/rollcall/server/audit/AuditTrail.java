@@ -7,6 +7,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.store.sqlite.Database;
 import io.rollcall.server.store.sqlite.Database.Work;
 import java.io.IOException;
@@ -73,7 +74,10 @@ public final class AuditTrail {
     private volatile @Nullable Instant failingSince;
     private volatile Instant failedAt = Instant.EPOCH;
 
-    /** The records of changes whose commit has not completed yet. */
+    /** The records of the last {@link #recordUnconfirmed} call. */
+    private IdRange lastChanges = IdRange.NONE;
+
+    /** Equal to {@link #lastChanges} until their commit has completed, and empty afterward. */
     private volatile IdRange unconfirmed = IdRange.NONE;
 
     /** The records of the last changes that failed to commit, and whether the table still lists these records. */
@@ -140,7 +144,8 @@ public final class AuditTrail {
                     events,
                     records -> database.commit(both(records, connection -> {
                         long last = tables(connection).lastId();
-                        unconfirmed = new IdRange(last - events.size() + 1, last);
+                        lastChanges = new IdRange(last - events.size() + 1, last);
+                        unconfirmed = lastChanges;
                     })));
         } catch (IOException | RuntimeException e) {
             unconfirmed = IdRange.NONE; // other records will get these IDs
@@ -159,7 +164,7 @@ public final class AuditTrail {
     void retract(List<AuditEvent> corrections) {
         lock.lock();
         try {
-            retracted = unconfirmed;
+            retracted = lastChanges;
             isRetractedListed = true;
             unconfirmed = IdRange.NONE;
             enqueueGuaranteed(corrections);
@@ -315,7 +320,9 @@ public final class AuditTrail {
         }
         for (AuditEvent event : written) {
             if (!event.hasKind(Kind.CHANGE) && !event.hasKind(Kind.CHECKPOINT)) {
-                listener.accept(event.visibleTo());
+                // The transaction has committed, so the caller must not see a failure.
+                CatchAll.failureOf(() -> listener.accept(event.visibleTo()))
+                        .ifPresent(failure -> log.error("a listener for audit events failed", failure));
             }
         }
     }

@@ -51,7 +51,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     /** The records that the embedded store's next commit will include. */
     private List<AuditEvent> staged = List.of();
 
-    /** The records of the commit that is in progress in another store, by namespace. */
+    /** The records of the latest commit to another store, by namespace. */
     private final Map<String, SeqRange> uncommitted = new LinkedHashMap<>();
 
     /**
@@ -103,7 +103,6 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         if (uncommitted.containsKey(namespace.value())) {
-            uncommitted.clear();
             trail.confirm();
         }
         List<CommandOutcome> outcomes = summarized.remove(namespace);

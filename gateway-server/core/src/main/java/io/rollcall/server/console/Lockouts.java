@@ -12,9 +12,13 @@ import java.util.TreeMap;
 
 /** Finds the nodes that have sent no heartbeat since the gateway refused their certificate or token. */
 record Lockouts(ConsoleReports reports, NodeViews views) {
-    /** Returns the latest such refusal of each node, ordered by node ID. Scans the recent refusals. */
+    /** A node that is locked out keeps retrying, so its refusal is among the latest. */
+    private static final int MIN_SCANNED_REFUSALS = 1_000;
+
+    /** Returns the latest such refusal of each node, ordered by node ID. */
     Map<Integer, GatewayEvent> find(NamespaceName namespace, NamespaceState state) {
-        EventQuery query = EventQuery.newest(Integer.MAX_VALUE)
+        EventQuery query = EventQuery.newest(
+                        MIN_SCANNED_REFUSALS + 2 * state.nodes().size())
                 .inNamespace(namespace.value())
                 .ofKind(EventKind.REFUSAL);
         Map<Integer, GatewayEvent> latest = new TreeMap<>();

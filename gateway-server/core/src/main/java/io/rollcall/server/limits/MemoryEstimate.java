@@ -45,7 +45,7 @@ public record MemoryEstimate(long heapBytes, long directBytes) {
 
     /**
      * The heap that the gateway needs regardless of its namespaces. This amount covers the program itself, the
-     * console's recent events (8 MiB), the console's rendered pages (16 MiB), the token caches and the audit log queue.
+     * console's event queries (8 MiB), the console's rendered pages (16 MiB), the token caches and the audit log queue.
      */
     static final int BASE_HEAP_BYTES = 112 << 20;
 

@@ -3,6 +3,7 @@ package io.rollcall.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.audit.AuditEvent.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,15 @@ class AuditTrailTest extends AuditTrailFixture {
         assertThat(log.words()).containsExactly("first");
         trail.flush();
         assertThat(log.words()).containsExactly("first", "queued");
+    }
+
+    @Test
+    void aFailingListener_doesNotFailACommittedWrite() throws Exception {
+        trail.onEvent(namespace -> {
+            throw new IllegalStateException("planted");
+        });
+        trail.record(AuditEvent.of(clock.instant(), Kind.SIGN_IN));
+        assertThat(log.events()).containsExactly("change", "sign-in");
     }
 
     @Test

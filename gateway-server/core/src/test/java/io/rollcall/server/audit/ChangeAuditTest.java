@@ -12,6 +12,7 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.CommitInDoubtException;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.FakeRegistryStore;
@@ -233,6 +234,18 @@ class ChangeAuditTest extends AuditTrailFixture {
         trail.flush();
         assertThat(lines("summarizing")).hasSize(1);
         assertThat(lines("summary").get(0).get("last_incarnation").asLong()).isEqualTo(24);
+    }
+
+    @Test
+    void aCommitInDoubt_isStillRetracted_afterTheNextOwnersCommitHasArrived() throws Exception {
+        isInDoubt = true;
+        assertRefused(Refusal.STORE_UNAVAILABLE, () -> Registrations.register(registry.of(ALPHA), NODE_1, 1, 11));
+        NamespaceState state = registry.of(ALPHA).state();
+        registry.close();
+        audit.committed(ALPHA, state, List.of());
+        audit.retract();
+        trail.flush();
+        assertThat(lines("not-committed")).hasSize(1);
     }
 
     @Test
