@@ -74,8 +74,6 @@ public final class GrpcEndpoint implements AutoCloseable {
         this.tls = new ReloadableSslContext(ServerTls.context(certificate, trust, settings), certificate.chainInfo());
         NettyServerBuilder builder = sockets.serverBuilder(settings.host(), settings.port())
                 .sslContext(tls)
-                .directExecutor()
-                .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
                 .handshakeTimeout(settings.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMetadataSize(settings.maxHeaderSize())
                 .maxInboundMessageSize(settings.maxMessageSize())
@@ -90,12 +88,10 @@ public final class GrpcEndpoint implements AutoCloseable {
                 .keepAliveTimeout(settings.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .maxConnectionAge(settings.maxConnectionAge().toMillis(), TimeUnit.MILLISECONDS)
                 .maxConnectionAgeGrace(settings.maxConnectionAgeGrace().toMillis(), TimeUnit.MILLISECONDS)
-                .addServices(services.stream().map(DeferredParsing::of).toList())
                 .fallbackHandlerRegistry(new UnknownMethodRegistry())
                 .decompressorRegistry(LazyGzipDecompressor.REGISTRY);
         tracers.forEach(factory -> builder.addStreamTracerFactory(OutOfMemoryGuard.around(factory)));
-        GrpcServers.intercept(builder, interceptors);
-        this.server = builder.build();
+        this.server = GrpcServers.build(builder, connectionFilter, interceptors, services);
     }
 
     /**
@@ -142,21 +138,10 @@ public final class GrpcEndpoint implements AutoCloseable {
         server.shutdown();
     }
 
-    /**
-     * Stops accepting calls, waits up to the drain timeout for open calls to complete, and then cancels the rest.
-     * Blocks until the server has terminated. If the thread is interrupted, open calls are canceled immediately.
-     */
+    /** Stops the server as described in {@link GrpcServers#stop}, and then stops its event loops. */
     @Override
     public void close() {
-        server.shutdown();
-        try {
-            if (!server.awaitTermination(drainTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                server.shutdownNow().awaitTermination();
-            }
-        } catch (InterruptedException e) {
-            server.shutdownNow();
-            Thread.currentThread().interrupt();
-        }
+        GrpcServers.stop(server, drainTimeout);
         sockets.close();
     }
 }

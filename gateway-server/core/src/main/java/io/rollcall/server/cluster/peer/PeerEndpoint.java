@@ -5,7 +5,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
-import io.rollcall.server.transport.DeferredParsing;
 import io.rollcall.server.transport.GrpcServers;
 import io.rollcall.server.transport.SocketTracker;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * The gRPC server on the peer port, to which other gateways connect. Services run on Netty's event loops and must not
  * block. This class is not thread-safe.
  */
-public final class PeerEndpoint implements AutoCloseable {
+final class PeerEndpoint implements AutoCloseable {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -33,7 +32,7 @@ public final class PeerEndpoint implements AutoCloseable {
      * @param connectionFilter the filter that is notified of each connection after its handshake
      * @param interceptors the interceptors for all services, outermost first
      */
-    public PeerEndpoint(
+    PeerEndpoint(
             String host,
             int port,
             PeerTls tls,
@@ -46,13 +45,9 @@ public final class PeerEndpoint implements AutoCloseable {
         this.sockets = sockets;
         NettyServerBuilder builder = sockets.serverBuilder(host, port)
                 .sslContext(tls.serverContext())
-                .directExecutor()
-                .addTransportFilter(connectionFilter)
                 .handshakeTimeout(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .maxInboundMessageSize(PeerTls.MAX_MESSAGE_BYTES)
-                .addServices(services.stream().map(DeferredParsing::of).toList());
-        GrpcServers.intercept(builder, interceptors);
-        this.server = builder.build();
+                .maxInboundMessageSize(PeerTls.MAX_MESSAGE_BYTES);
+        this.server = GrpcServers.build(builder, connectionFilter, interceptors, services);
     }
 
     /**
@@ -60,28 +55,20 @@ public final class PeerEndpoint implements AutoCloseable {
      *
      * @throws IllegalArgumentException if the address cannot be bound
      */
-    public PeerEndpoint start() {
+    PeerEndpoint start() {
         GrpcServers.start(server, host, port, "--peer-port");
         return this;
     }
 
     /** Returns the bound port. */
-    public int port() {
+    int port() {
         return server.getPort();
     }
 
     /** Stops accepting calls, and cancels the calls that are still open after a short drain timeout. */
     @Override
     public void close() {
-        server.shutdown();
-        try {
-            if (!server.awaitTermination(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                server.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            server.shutdownNow();
-            Thread.currentThread().interrupt();
-        }
+        GrpcServers.stop(server, DRAIN_TIMEOUT);
         sockets.close();
     }
 }
