@@ -17,6 +17,7 @@ import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.Slots;
+import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
@@ -56,7 +57,7 @@ final class EtcdCluster implements Cluster {
     private final EtcdConsoleStore consoleStore;
     private final MemberPublisher publisher;
     private final OwnershipLoop loop;
-    private final EtcdPeerDirectory peers;
+    private final PeerDirectory peers;
     private final EtcdMaintenance maintenance;
     private final ClusterStatus status;
 
@@ -107,7 +108,7 @@ final class EtcdCluster implements Cluster {
         Roster roster = new Roster(etcd, keys, self, config.get(Setting.AUDIT_RETENTION), clock, audit.roster());
         loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, ownershipTimer);
         PeerFailureDetector failureDetector = new PeerFailureDetector(etcd, membership, slots::owners, background);
-        peers = new EtcdPeerDirectory(config.get(Setting.HOST), membership, slots, publisher, failureDetector, alarms);
+        peers = new PeerDirectory(config.get(Setting.HOST), membership, slots, publisher, failureDetector, alarms);
         maintenance = new EtcdMaintenance(
                 etcd,
                 store,

@@ -1,6 +1,7 @@
 package io.rollcall.server.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Comparators;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
@@ -65,10 +66,7 @@ public final class LeaseSweeper implements AutoCloseable {
      */
     public static Duration period(Duration nodeTimeout) {
         Duration period = nodeTimeout.dividedBy(SWEEPS_PER_TIMEOUT);
-        if (period.compareTo(MAX_PERIOD) > 0) {
-            return MAX_PERIOD;
-        }
-        return period.compareTo(MIN_PERIOD) < 0 ? MIN_PERIOD : period;
+        return Comparators.max(MIN_PERIOD, Comparators.min(period, MAX_PERIOD));
     }
 
     /**

@@ -9,20 +9,6 @@ import java.util.List;
  * these methods.
  */
 public interface AuditSink {
-    /** A sink that discards everything. */
-    AuditSink NONE = new AuditSink() {
-        @Override
-        public void recordIntent(List<CommandOutcome> outcomes) {}
-
-        @Override
-        public void retract() {}
-
-        @Override
-        public void recordRefusal(CommandOutcome outcome) {}
-
-        @Override
-        public void probe() {}
-    };
 
     /**
      * Logs the changes that are about to be committed. When this method returns, the audit entries are either on disk

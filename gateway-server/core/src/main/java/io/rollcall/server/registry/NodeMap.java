@@ -1,5 +1,8 @@
 package io.rollcall.server.registry;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import io.rollcall.server.namespace.NodeId;
 import java.util.AbstractCollection;
 import java.util.Arrays;
@@ -7,7 +10,6 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -56,10 +58,8 @@ public final class NodeMap {
      */
     public static NodeMap of(List<Node> ascending) {
         TreePMap<NodeId, Leaf> leaves = TreePMap.empty();
-        for (int first = 0; first < ascending.size(); first += Leaf.MAX_SIZE) {
-            Node[] nodes = ascending
-                    .subList(first, Math.min(ascending.size(), first + Leaf.MAX_SIZE))
-                    .toArray(Node[]::new);
+        for (List<Node> part : Lists.partition(ascending, Leaf.MAX_SIZE)) {
+            Node[] nodes = part.toArray(Node[]::new);
             leaves = leaves.plus(nodes[0].id(), new Leaf(nodes));
         }
         return new NodeMap(leaves, ascending.size());
@@ -245,7 +245,8 @@ public final class NodeMap {
         return new AbstractCollection<>() {
             @Override
             public Iterator<Node> iterator() {
-                return new NodeIterator(leaves());
+                return Iterators.concat(
+                        Iterators.transform(leaves().iterator(), leaf -> Iterators.forArray(leaf.nodes)));
             }
 
             @Override
@@ -255,54 +256,10 @@ public final class NodeMap {
         };
     }
 
-    /** Iterates over the nodes in a sequence of leaves. */
-    private static final class NodeIterator implements Iterator<Node> {
-        private final Iterator<Leaf> leaves;
-        private @Nullable Leaf leaf;
-        private int next;
-
-        NodeIterator(Collection<Leaf> leaves) {
-            this.leaves = leaves.iterator();
-            advance();
-        }
-
-        /** Moves to the next leaf if the current leaf is exhausted. */
-        private void advance() {
-            if (leaf == null || next == leaf.size()) {
-                leaf = leaves.hasNext() ? leaves.next() : null;
-                next = 0;
-            }
-        }
-
-        @Override
-        public boolean hasNext() {
-            return leaf != null;
-        }
-
-        @Override
-        public Node next() {
-            if (leaf == null) {
-                throw new NoSuchElementException();
-            }
-            Node node = leaf.nodes[next++];
-            advance();
-            return node;
-        }
-    }
-
     /** Two maps are equal if they contain equal nodes, regardless of how the nodes are divided into leaves. */
     @Override
     public boolean equals(@Nullable Object other) {
-        if (!(other instanceof NodeMap that) || that.size != size) {
-            return false;
-        }
-        Iterator<Node> otherNodes = that.values().iterator();
-        for (Node node : values()) {
-            if (!node.equals(otherNodes.next())) {
-                return false;
-            }
-        }
-        return true;
+        return other instanceof NodeMap that && Iterables.elementsEqual(values(), that.values());
     }
 
     @Override

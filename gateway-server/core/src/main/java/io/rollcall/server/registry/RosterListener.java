@@ -8,14 +8,6 @@ import java.time.Instant;
  * that gateway still runs. The audit log records the roster, so that verification can name a log that is missing.
  */
 public interface RosterListener {
-    /** A listener that ignores the roster. */
-    RosterListener NONE = new RosterListener() {
-        @Override
-        public void joined(String gateway, String registryId) {}
-
-        @Override
-        public void listed(Entry entry) {}
-    };
 
     /**
      * One gateway in the roster. The names of the components are stored as JSON field names, so they must not change.

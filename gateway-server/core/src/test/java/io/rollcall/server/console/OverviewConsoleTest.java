@@ -6,10 +6,10 @@ import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.NodeCells;
 import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -24,7 +24,7 @@ class OverviewConsoleTest {
         LastHour lastHour = new LastHour(1 << 20, Clock.systemUTC());
         try (Registry registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(lastHour),
                 Clock.systemUTC(),

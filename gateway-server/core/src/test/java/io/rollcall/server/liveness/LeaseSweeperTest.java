@@ -11,11 +11,11 @@ import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.Eventually;
 import io.rollcall.server.testing.FakeRegistryStore;
 import java.time.Clock;
@@ -49,8 +49,8 @@ class LeaseSweeperTest {
     void setUp() throws Exception {
         // Freeze the registry's clock, so that the registry does not report a stuck commit when a test blocks the
         // store.
-        registry =
-                Registry.open(store, AuditSink.NONE, List.of(ALPHA, BETA), List.of(leases), Clock.systemUTC(), () -> 0);
+        registry = Registry.open(
+                store, new DiscardingAuditSink(), List.of(ALPHA, BETA), List.of(leases), Clock.systemUTC(), () -> 0);
         sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(), ticker, Clock.systemUTC());
         Registrations.register(registry.of(ALPHA), 1, 11);
     }

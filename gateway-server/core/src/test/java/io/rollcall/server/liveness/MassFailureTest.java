@@ -9,11 +9,11 @@ import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class MassFailureTest {
     void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA, BETA),
                 List.of(leases),
                 Clock.systemUTC(),

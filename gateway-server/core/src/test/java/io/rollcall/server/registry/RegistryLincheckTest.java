@@ -4,6 +4,7 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -34,7 +35,7 @@ public class RegistryLincheckTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final RegistryWriter writer = new RegistryWriter(
             new InMemoryStore(new SecureRandom()),
-            AuditSink.NONE,
+            new DiscardingAuditSink(),
             List.of(),
             new StoreHealth(Clock.systemUTC(), System::nanoTime));
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.time.Clock;
@@ -63,7 +64,12 @@ class RegistryTest {
             public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {}
         };
         registry = Registry.open(
-                store, AuditSink.NONE, List.of(ALPHA), List.of(listener), Clock.systemUTC(), System::nanoTime);
+                store,
+                new DiscardingAuditSink(),
+                List.of(ALPHA),
+                List.of(listener),
+                Clock.systemUTC(),
+                System::nanoTime);
     }
 
     @AfterEach

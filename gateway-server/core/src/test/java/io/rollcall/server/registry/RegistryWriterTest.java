@@ -8,6 +8,7 @@ import io.rollcall.https.TestTicker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.FakeRegistryStore;
 import java.io.IOException;
 import java.time.Clock;
@@ -116,7 +117,7 @@ class RegistryWriterTest {
         };
         try (Registry registry = Registry.open(
                 store,
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(crashingListener),
                 Clock.systemUTC(),
@@ -144,7 +145,7 @@ class RegistryWriterTest {
     void d3_whileACommitHangs_theStoreIsReportedUnwritable() throws Exception {
         TestTicker ticker = new TestTicker();
         try (Registry registry =
-                Registry.open(store, AuditSink.NONE, List.of(ALPHA), List.of(), Clock.systemUTC(), ticker)) {
+                Registry.open(store, new DiscardingAuditSink(), List.of(ALPHA), List.of(), Clock.systemUTC(), ticker)) {
             store.holdNextCommit();
             CompletableFuture<?> reply = registry.of(ALPHA).submit(Registrations.command(1, 11));
             store.awaitHeldCommit();
@@ -218,6 +219,6 @@ class RegistryWriterTest {
 
     private Registry open() throws IOException {
         return Registry.open(
-                store, AuditSink.NONE, List.of(ALPHA, BETA), List.of(), Clock.systemUTC(), System::nanoTime);
+                store, new DiscardingAuditSink(), List.of(ALPHA, BETA), List.of(), Clock.systemUTC(), System::nanoTime);
     }
 }

@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.auth.Auth;
-import io.rollcall.server.auth.access.MethodPermissions;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusalThrottle;
@@ -49,7 +48,6 @@ public final class HttpSdPort implements AutoCloseable {
         }
         HttpSdService service = new HttpSdService(
                 auth.authenticator(),
-                new MethodPermissions(),
                 admission,
                 registry,
                 lists,

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  * threads, because a list counts against the namespace's read rate only when it is built. In a burst of requests, the
  * first lists use up the quota, and the remaining requests are refused instead of occupying the pool.
  */
-public final class HttpSdService implements HttpSdBackend<Connection> {
+final class HttpSdService implements HttpSdBackend<Connection> {
     private static final Duration NOT_READY_RETRY_DELAY = Duration.ofSeconds(5);
 
     private final Authenticator authenticator;
-    private final MethodPermissions permissions;
+    private final MethodPermissions permissions = new MethodPermissions();
     private final AdmissionInterceptor admission;
     private final Registry registry;
     private final Executor builderPool;
@@ -53,7 +53,7 @@ public final class HttpSdService implements HttpSdBackend<Connection> {
 
     /** Receives each refusal. Implementations must not block. */
     @FunctionalInterface
-    public interface RefusalObserver {
+    interface RefusalObserver {
         /**
          * @param caller the refused caller. If it presented no valid certificate, only its network address is known.
          */
@@ -65,9 +65,8 @@ public final class HttpSdService implements HttpSdBackend<Connection> {
      * @param isNodeListComplete tests whether a namespace's node list can be served. This requires that the registry
      *     contains all nodes of the namespace and is able to persist node removals.
      */
-    public HttpSdService(
+    HttpSdService(
             Authenticator authenticator,
-            MethodPermissions permissions,
             AdmissionInterceptor admission,
             Registry registry,
             Executor builderPool,
@@ -75,7 +74,7 @@ public final class HttpSdService implements HttpSdBackend<Connection> {
             RefusalThrottle throttle,
             RefusalObserver refusalObserver) {
         this.authenticator = authenticator;
-        this.permissions = permissions;
+
         this.admission = admission;
         this.registry = registry;
         this.builderPool = builderPool;

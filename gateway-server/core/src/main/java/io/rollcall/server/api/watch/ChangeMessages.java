@@ -1,14 +1,11 @@
 package io.rollcall.server.api.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import com.google.protobuf.CodedOutputStream;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +26,8 @@ final class ChangeMessages {
         this.ticker = ticker;
     }
 
-    private static final class Encoded {
-        final LogEntry entry;
-        final long createdAtNanos;
-        final byte[] bytes;
-
-        Encoded(LogEntry entry, long createdAtNanos, byte[] bytes) {
-            this.entry = entry;
-            this.createdAtNanos = createdAtNanos;
-            this.bytes = bytes;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
+    private record Encoded(LogEntry entry, long createdAtNanos, byte[] bytes) {}
 
     /**
      * Returns the change encoded as an entry of {@link WatchChanges}, including the protobuf field tag and length
@@ -60,14 +48,6 @@ final class ChangeMessages {
     }
 
     private static byte[] encode(WatchChange change) {
-        byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchChanges.CHANGES_FIELD_NUMBER, change)];
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-        try {
-            out.writeMessage(WatchChanges.CHANGES_FIELD_NUMBER, change);
-            out.checkNoSpaceLeft();
-        } catch (IOException e) {
-            throw new UncheckedIOException("failed to encode a change into a byte array", e);
-        }
-        return bytes;
+        return WatchChanges.newBuilder().addChanges(change).build().toByteArray();
     }
 }

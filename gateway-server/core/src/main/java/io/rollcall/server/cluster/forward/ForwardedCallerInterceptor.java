@@ -10,13 +10,12 @@ import io.grpc.ServerInterceptor;
 import io.rollcall.peer.ForwardedCaller;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.cluster.peer.PeerInterceptor;
 import io.rollcall.server.error.Refusal;
 
 /**
  * Restores the original caller's identity when another gateway forwards a call to this gateway, which owns the caller's
  * namespace. The identity is read from a header and trusted without verification. This interceptor must therefore run
- * after the {@link PeerInterceptor}, which admits only gateways.
+ * after the {@code PeerInterceptor}, which admits only gateways.
  */
 public final class ForwardedCallerInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> CALLER =

@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This interceptor runs immediately before the service, so the messages that it receives are already parsed.
  */
-public final class ForwardingInterceptor implements ServerInterceptor {
+final class ForwardingInterceptor implements ServerInterceptor {
     private final Registry registry;
     private final Predicate<MethodDescriptor<?, ?>> isChange;
     private final PeerLinks peers;
     private final Executor replyExecutor;
 
     /** @param replyExecutor sends the replies, which would otherwise be sent on the registry's writer thread */
-    public ForwardingInterceptor(
+    ForwardingInterceptor(
             Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, PeerLinks peers, Executor replyExecutor) {
         this.replyExecutor = replyExecutor;
         this.registry = registry;

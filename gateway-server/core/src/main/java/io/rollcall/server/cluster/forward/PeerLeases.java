@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  * Renews the leases of nodes whose namespace is owned by another gateway, by forwarding their heartbeats to that
  * gateway. Thread-safe.
  */
-public final class PeerLeases implements RemoteLeases {
+final class PeerLeases implements RemoteLeases {
     private final PeerLinks peers;
     private final Registry registry;
     private final BooleanSupplier isServing;
@@ -32,7 +32,7 @@ public final class PeerLeases implements RemoteLeases {
      *     namespace has caught up with the owner's. Without this executor, the registry's writer thread would send
      *     these responses.
      */
-    public PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor deferredExecutor) {
+    PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor deferredExecutor) {
         this.peers = peers;
         this.registry = registry;
         this.isServing = isServing;

@@ -1,9 +1,8 @@
 package io.rollcall.server.cluster.ownership;
 
+import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -37,12 +36,9 @@ final class Rendezvous {
     }
 
     private static long weight(int slot, String gateway) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256")
-                    .digest((slot + " " + gateway).getBytes(StandardCharsets.UTF_8));
-            return ByteBuffer.wrap(hash).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is unavailable, although every JDK must provide it", e);
-        }
+        byte[] hash = Hashing.sha256()
+                .hashString(slot + " " + gateway, StandardCharsets.UTF_8)
+                .asBytes();
+        return ByteBuffer.wrap(hash).getLong();
     }
 }

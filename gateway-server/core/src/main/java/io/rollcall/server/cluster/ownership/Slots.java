@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster.ownership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
@@ -329,8 +330,7 @@ public final class Slots implements SlotClaims, KeyListener {
      * one of the batch's keys, each update is retried separately.
      */
     private void applyUpdates(List<Update> updates) throws EtcdException {
-        for (int first = 0; first < updates.size(); first += UPDATES_PER_TXN) {
-            List<Update> subset = updates.subList(first, Math.min(updates.size(), first + UPDATES_PER_TXN));
+        for (List<Update> subset : Lists.partition(updates, UPDATES_PER_TXN)) {
             if (!applyInOneTxn(subset) && subset.size() > 1) {
                 for (Update update : subset) {
                     applyInOneTxn(List.of(update));

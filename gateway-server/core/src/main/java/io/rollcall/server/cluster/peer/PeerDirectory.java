@@ -1,22 +1,79 @@
 package io.rollcall.server.cluster.peer;
 
+import io.rollcall.server.cluster.membership.AdvertisedHost;
+import io.rollcall.server.cluster.membership.MemberPublisher;
+import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.membership.PeerFailureDetector;
+import io.rollcall.server.cluster.membership.Reachability;
+import io.rollcall.server.cluster.ownership.Slots;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarms;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** What the connections between gateways need from the membership, and report to it. No method blocks. */
-public interface PeerDirectory extends PeerLinks.Membership {
+/**
+ * Connects the peer links with the membership and the slots in etcd. Looks up the peer port of a namespace's owner, and
+ * publishes what the links observe. Thread-safe; no method blocks.
+ *
+ * @param host the host on which this gateway listens
+ */
+public record PeerDirectory(
+        String host,
+        Membership membership,
+        Slots slots,
+        MemberPublisher publisher,
+        PeerFailureDetector failureDetector,
+        Alarms alarms)
+        implements PeerLinks.Peers {
     /** Returns whether another gateway owns at least one namespace and has a peer port. */
-    boolean hasOwningPeer();
+    public boolean hasOwningPeer() {
+        return slots.owners().stream().anyMatch(owner -> peer(owner).isPresent());
+    }
 
-    /** Returns whether a gateway with this SPIFFE ID is a member of the gateway cluster. */
-    boolean isRunning(String peerId);
+    @Override
+    public Optional<PeerAddress> ownerOf(NamespaceName namespace) {
+        return peer(slots.owner(namespace));
+    }
+
+    @Override
+    public Set<PeerAddress> others() {
+        return membership.all().stream()
+                .flatMap(member -> peer(member.id()).stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void onDisconnect(PeerAddress peer) {
+        failureDetector.onDisconnect(peer.address());
+    }
 
     /**
      * Publishes this gateway's peer port and the SPIFFE ID in its peer certificate.
      *
      * @throws IllegalArgumentException if other gateways could not connect to this gateway's host
      */
-    void advertisePeerPort(int port, String peerId);
+    void advertisePeerPort(int port, String peerId) {
+        publisher.advertisePeerPort(AdvertisedHost.of(host).peerAddress(port), peerId);
+    }
 
     /** Publishes the addresses of the peers that do not respond, and of the peers whose certificate is revoked. */
-    void reportUnreachable(Set<String> unreachable, Set<String> revoked);
+    void reportUnreachable(Set<String> unreachable, Set<String> revoked) {
+        publisher.reportReachability(new Reachability(unreachable, revoked));
+        alarms.raiseIf(
+                slots.hasSteppedDown(),
+                AlarmType.STEPPED_DOWN,
+                "this gateway has stepped down because it cannot communicate with other gateways",
+                "this gateway has given up all its namespaces, and its readiness probe fails",
+                PeerNetwork.REMEDY);
+    }
+
+    private Optional<PeerAddress> peer(String id) {
+        return membership
+                .findPeer(id)
+                .map(member -> new PeerAddress(
+                        Objects.requireNonNull(member.peers()), Objects.requireNonNull(member.peerId())));
+    }
 }

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSession;
  * running in the shared store. Every call and every stream message is checked, so a revoked gateway loses access
  * immediately.
  */
-public final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
+final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");
 
     private final PeerTrust trust;
@@ -34,7 +34,7 @@ public final class PeerInterceptor extends ServerTransportFilter implements Serv
      * @param isRunning tests whether a gateway with the given SPIFFE ID is running
      * @param refusals the listener for calls that are refused because they do not come from a valid, running gateway
      */
-    public PeerInterceptor(PeerTrust trust, Predicate<String> isRunning, RefusalListener refusals) {
+    PeerInterceptor(PeerTrust trust, Predicate<String> isRunning, RefusalListener refusals) {
         this.refusals = refusals;
         this.trust = trust;
         this.isRunning = isRunning;

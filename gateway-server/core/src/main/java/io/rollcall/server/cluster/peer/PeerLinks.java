@@ -24,7 +24,7 @@ import java.util.function.Function;
  * responding. Thread-safe.
  */
 public final class PeerLinks implements AutoCloseable {
-    private final Membership membership;
+    private final Peers directory;
     private final Function<PeerAddress, ManagedChannel> connect;
     private final Ticker ticker;
     private final Map<PeerAddress, PeerLink> links = new HashMap<>(); // this object's lock guards links and isClosed
@@ -37,7 +37,7 @@ public final class PeerLinks implements AutoCloseable {
     private final Map<PeerAddress, Long> lastResponseAt = new ConcurrentHashMap<>();
 
     /** This gateway's view of which gateways are running and which one owns each namespace. */
-    public interface Membership {
+    public interface Peers {
         /** Returns the owner of a namespace, or empty if the owner is unknown or is this gateway. */
         Optional<PeerAddress> ownerOf(NamespaceName namespace);
 
@@ -48,8 +48,8 @@ public final class PeerLinks implements AutoCloseable {
         void onDisconnect(PeerAddress peer);
     }
 
-    public PeerLinks(Membership membership, Function<PeerAddress, ManagedChannel> connect, Ticker ticker) {
-        this.membership = membership;
+    public PeerLinks(Peers directory, Function<PeerAddress, ManagedChannel> connect, Ticker ticker) {
+        this.directory = directory;
         this.connect = connect;
         this.ticker = ticker;
     }
@@ -60,7 +60,7 @@ public final class PeerLinks implements AutoCloseable {
      * @throws RefusedException if no other gateway currently owns the namespace
      */
     public PeerLink link(NamespaceName namespace) {
-        return link(membership.ownerOf(namespace).orElseThrow(NamespaceRegistry::notOwner));
+        return link(directory.ownerOf(namespace).orElseThrow(NamespaceRegistry::notOwner));
     }
 
     /** Forwards an administrator's console action to the namespace's owner. See {@link PeerLink#act}. */
@@ -81,7 +81,7 @@ public final class PeerLinks implements AutoCloseable {
             if (link != null) {
                 link.closeGracefully();
             }
-            link = new PeerLink(connect.apply(address), ticker, () -> membership.onDisconnect(address));
+            link = new PeerLink(connect.apply(address), ticker, () -> directory.onDisconnect(address));
             links.put(address, link);
         }
         return link;
@@ -92,7 +92,7 @@ public final class PeerLinks implements AutoCloseable {
      * unresponsive peers. Call this method several times per second.
      */
     public void checkPeers() {
-        Set<PeerAddress> peers = membership.others();
+        Set<PeerAddress> peers = directory.others();
         synchronized (this) {
             if (isClosed) {
                 return;

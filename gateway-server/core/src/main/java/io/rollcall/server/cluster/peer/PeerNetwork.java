@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerNetwork implements Reloadable, AutoCloseable {
     /** What an operator should check if gateways cannot reach each other. */
-    public static final String REMEDY =
+    static final String REMEDY =
             "make sure that every gateway can reach etcd and the other gateways' peer ports, and check the settings"
                     + " peer-certificate, peer-ca and peer-crl";
 
@@ -85,7 +85,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
             return Outcome.APPLIED;
         });
         this.links = new PeerLinks(directory, to -> tls.connect(to.address(), to.id()), ticker);
-        this.authentication = new PeerInterceptor(trust, directory::isRunning, refusals);
+        this.authentication = new PeerInterceptor(trust, directory.membership()::isRunning, refusals);
         this.sockets = SocketTracker.forPeers(handshakes, ticker);
     }
 

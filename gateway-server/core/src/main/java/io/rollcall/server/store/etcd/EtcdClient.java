@@ -160,7 +160,7 @@ public final class EtcdClient implements Etcd {
 
     @Override
     public WatchHandle watch(ByteString prefix, long from, Listener listener) {
-        EtcdWatch watch = new EtcdWatch(this, prefix, from, listener, watches);
+        EtcdWatch watch = new EtcdWatch(this, channels, prefix, from, listener, watches);
         watch.start();
         return watch;
     }
@@ -176,16 +176,6 @@ public final class EtcdClient implements Etcd {
         } catch (StatusRuntimeException e) {
             throw handleFailure(member, e);
         }
-    }
-
-    /** Returns the connection to the current member, for use by a watch. */
-    ManagedChannel member() throws EtcdException {
-        return channels.current();
-    }
-
-    /** Switches this client from an unresponsive etcd member to the next member. */
-    void failOver(ManagedChannel member) {
-        channels.failOver(member);
     }
 
     /** Attaches this gateway's auth token to the channel if password authentication is configured. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
@@ -8,6 +9,7 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.store.Row;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -116,7 +118,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                     return;
                 } catch (IOException e) {
                     log.warn("cannot read the console records from etcd; retrying", e);
-                    RetryDelay.sleepOneSecond();
+                    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
                 }
             }
         }

@@ -48,6 +48,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
     private static final ClientInterceptor REQUIRE_LEADER = MetadataUtils.newAttachHeadersInterceptor(requireLeader());
 
     private final EtcdClient client;
+    private final EtcdChannels channels;
     private final ByteString prefix;
     private final Etcd.Listener listener;
     private final ScheduledExecutorService timer;
@@ -56,8 +57,15 @@ final class EtcdWatch implements Etcd.WatchHandle {
     private @Nullable Attempt attempt;
     private boolean isClosed;
 
-    EtcdWatch(EtcdClient client, ByteString prefix, long from, Etcd.Listener listener, ScheduledExecutorService timer) {
+    EtcdWatch(
+            EtcdClient client,
+            EtcdChannels channels,
+            ByteString prefix,
+            long from,
+            Etcd.Listener listener,
+            ScheduledExecutorService timer) {
         this.client = client;
+        this.channels = channels;
         this.prefix = prefix;
         this.nextRevision = from;
         this.listener = listener;
@@ -136,7 +144,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
             from = nextRevision;
         }
         try {
-            started = new Attempt(client.member());
+            started = new Attempt(channels.current());
             synchronized (this) {
                 attempt = started;
             }
@@ -193,7 +201,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
             }
             attempt = null;
         }
-        client.failOver(failed.member);
+        channels.failOver(failed.member);
         scheduleReconnect();
     }
 

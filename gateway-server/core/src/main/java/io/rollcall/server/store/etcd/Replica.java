@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
@@ -8,6 +9,7 @@ import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.Follower;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -179,7 +181,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 stopAsOutdated(e);
             } catch (IOException e) {
                 log.warn("cannot read from etcd; retrying", e);
-                RetryDelay.sleepOneSecond();
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
             }
         }
     }

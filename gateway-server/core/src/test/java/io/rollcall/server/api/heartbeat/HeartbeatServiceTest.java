@@ -18,10 +18,10 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;
@@ -52,7 +52,7 @@ class HeartbeatServiceTest {
     void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(leases, duplicates),
                 Clock.systemUTC(),

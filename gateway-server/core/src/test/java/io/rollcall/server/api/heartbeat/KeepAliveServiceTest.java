@@ -14,10 +14,10 @@ import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.ManualCall;
 import io.rollcall.server.testing.TestOwnership;
 import io.rollcall.v1.HeartbeatRequest;
@@ -48,7 +48,7 @@ class KeepAliveServiceTest {
     void setUp() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(leases),
                 Clock.systemUTC(),

@@ -12,7 +12,6 @@ import io.rollcall.server.api.httpsd.HttpSdBackend.Request;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.Connections;
-import io.rollcall.server.auth.access.MethodPermissions;
 import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
@@ -26,9 +25,9 @@ import io.rollcall.server.limits.admission.AdmissionInterceptor;
 import io.rollcall.server.limits.admission.MethodTraffic;
 import io.rollcall.server.limits.admission.OpenCalls;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.RecordingIdentityListener;
 import java.io.IOException;
@@ -140,10 +139,14 @@ class HttpSdServiceTest {
         authenticator = new Authenticator(trust, connections, tokens, identityListener);
         admission = new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), 1_024);
         registry = Registry.open(
-                new FakeRegistryStore(), AuditSink.NONE, policies.served(), List.of(), Clock.systemUTC(), ticker);
+                new FakeRegistryStore(),
+                new DiscardingAuditSink(),
+                policies.served(),
+                List.of(),
+                Clock.systemUTC(),
+                ticker);
         service = new HttpSdService(
                 authenticator,
-                new MethodPermissions(),
                 admission,
                 registry,
                 this::build,

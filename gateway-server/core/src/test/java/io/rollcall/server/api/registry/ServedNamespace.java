@@ -21,7 +21,6 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
@@ -29,6 +28,7 @@ import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.RegisterNodeRequest;
@@ -74,7 +74,7 @@ final class ServedNamespace implements AutoCloseable {
     ServedNamespace() throws IOException {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(leases, claims),
                 clock,

@@ -14,11 +14,11 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.ManualCall;
 import io.rollcall.server.watch.Feed;
 import io.rollcall.server.watch.QueueingExecutor;
@@ -59,7 +59,7 @@ class WatchStreamTest {
     void open() throws Exception {
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(leases, feed),
                 Clock.systemUTC(),

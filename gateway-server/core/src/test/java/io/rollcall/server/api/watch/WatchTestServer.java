@@ -20,7 +20,6 @@ import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.LostBranchDetector;
@@ -29,6 +28,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.watch.Feed;
 import io.rollcall.server.watch.Replay;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -84,7 +84,7 @@ final class WatchTestServer implements AutoCloseable {
         feed = new Feed(historySize, Long.MAX_VALUE, namespace -> 100, Duration.ofSeconds(15), pool, System::nanoTime);
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
-                AuditSink.NONE,
+                new DiscardingAuditSink(),
                 List.of(ALPHA),
                 List.of(leases, recorder, feed),
                 Clock.systemUTC(),

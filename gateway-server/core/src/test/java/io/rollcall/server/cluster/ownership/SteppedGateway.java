@@ -53,7 +53,13 @@ public final class SteppedGateway {
                 membership.self(),
                 Duration.ofDays(30),
                 Clock.fixed(Instant.EPOCH.plus(Duration.ofDays(1)), ZoneOffset.UTC),
-                RosterListener.NONE);
+                new RosterListener() {
+                    @Override
+                    public void joined(String gateway, String registryId) {}
+
+                    @Override
+                    public void listed(Entry entry) {}
+                });
         loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, UNUSED_TIMER);
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Verifies that a peer gateway is reported as disconnected only after an established connection has closed. A refused
  * connection attempt does not prove that the peer has exited, because a firewall can refuse connections too.
  */
-class PeerLinksTest implements PeerLinks.Membership {
+class PeerLinksTest implements PeerLinks.Peers {
     private static final PeerAddress CLOSED = new PeerAddress(new HostPort("127.0.0.1", 1), "b");
 
     private final List<PeerAddress> broken = new CopyOnWriteArrayList<>();

@@ -11,10 +11,10 @@ import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.SteppedRegistry;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -57,7 +57,8 @@ class CommitInDoubtTest {
                 new SecureRandom(),
                 EtcdStore.TimeSource.real(() -> connection.now),
                 Runnable::run);
-        registry = new SteppedRegistry(gateway.store, AuditSink.NONE, List.of(ALPHA), List.of(), () -> connection.now);
+        registry = new SteppedRegistry(
+                gateway.store, new DiscardingAuditSink(), List.of(ALPHA), List.of(), () -> connection.now);
         long before = connection.etcd.revision();
         gateway.tick();
         connection

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.SteppedRegistry;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -75,7 +75,7 @@ class RollingUpgradeTest {
     @ValueSource(booleans = {false, true})
     void anEarlierVersionThatMissedTheUpgrade_stopsParticipating(boolean isCompacted) throws IOException {
         SteppedGateway gateway = open();
-        new SteppedRegistry(gateway.store, AuditSink.NONE, List.of(), List.of(), () -> etcd.now);
+        new SteppedRegistry(gateway.store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
         gateway.tick();
         assertThat(gateway.loop.isIsolated()).isFalse();
 
