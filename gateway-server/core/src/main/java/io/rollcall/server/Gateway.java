@@ -21,7 +21,9 @@ import io.rollcall.server.console.AdmissionConsole;
 import io.rollcall.server.console.ConsoleChanges;
 import io.rollcall.server.console.ConsoleServer;
 import io.rollcall.server.console.GatewayReports;
+import io.rollcall.server.console.GatewaySummary;
 import io.rollcall.server.console.HeartbeatRecorder;
+import io.rollcall.server.console.NamespaceAttention;
 import io.rollcall.server.console.NodeViews;
 import io.rollcall.server.console.OverviewConsole;
 import io.rollcall.server.console.QuotaUsage;
@@ -380,32 +382,29 @@ public final class Gateway implements AutoCloseable {
                 ticker,
                 clock);
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
-        NodeViews views = new NodeViews(leases, claims, clock);
+        NodeViews views =
+                new NodeViews(leases, config.settings().leases(), claims, heartbeats, auth.connections(), clock);
         GrpcEndpoint endpoint = nodePort.endpoint();
         GatewayReports reports = new GatewayReports(
                 registry,
                 views,
-                config.settings().leases(),
-                heartbeats,
                 new QuotaUsage(
                         quotas, quotaOverrides, auth.connections()::count, feed::watchers, nodePort.admission()::usage),
-                new GatewayReports.Credentials(auth.connections(), auth.policies(), endpoint::certificates),
+                auth.policies(),
+                endpoint::certificates,
                 xds,
                 audit,
-                cluster::status);
+                cluster);
         return new RegistryConsole(
                 registry,
+                new GatewaySummary(registry, alarms, this::address, console::externalAddress, clock),
                 views,
+                new NamespaceAttention(sweeper::massFailure, registry.storeHealth(), alarms, reports, views, clock),
+                consoleChanges,
+                new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
                 reports,
                 actions,
-                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock),
-                sweeper::massFailure,
-                config.settings().leases(),
-                consoleChanges,
-                alarms,
-                new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
-                new RegistryConsole.Addresses(this::address, console::externalAddress),
-                clock);
+                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock));
     }
 
     /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */

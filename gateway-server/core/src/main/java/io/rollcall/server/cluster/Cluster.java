@@ -1,7 +1,6 @@
 package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.forward.Forwarding;
@@ -94,7 +93,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
     boolean isOutdated();
 
     /** Returns the gateways and the namespaces that each one owns, or empty if there can be no other gateway. */
-    Optional<GatewayClusterView> status();
+    Optional<ClusterStatus> status();
 
     /** Hands this gateway's namespaces over to its peers, in at most two seconds. Calls are still served afterwards. */
     void leave();

@@ -1,55 +1,23 @@
 package io.rollcall.server.cluster;
 
-import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
-import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
-import io.rollcall.server.cluster.membership.Membership;
-import io.rollcall.server.cluster.ownership.Slots;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.NamespaceRegistry;
-import io.rollcall.server.registry.Registry;
+import io.rollcall.server.cluster.membership.Member;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Describes the gateway cluster for display in the console. Thread-safe. */
-final class ClusterStatus {
-    private final Membership membership;
-    private final Slots slots;
-    private final EtcdMaintenance maintenance;
-    private volatile @Nullable Registry registry;
-
-    ClusterStatus(Membership membership, Slots slots, EtcdMaintenance maintenance) {
-        this.membership = membership;
-        this.slots = slots;
-        this.maintenance = maintenance;
+/**
+ * The state of a gateway cluster, as one of its gateways sees it.
+ *
+ * @param self the ID of that gateway
+ * @param namespacesByOwner the names of the namespaces by their owner's ID, which is empty if there is no owner
+ * @param warning a warning about the shared store, or empty if there is none
+ */
+public record ClusterStatus(
+        String self, List<Member> members, Map<String, List<String>> namespacesByOwner, String warning) {
+    public List<String> namespacesOf(String gatewayId) {
+        return namespacesByOwner.getOrDefault(gatewayId, List.of());
     }
 
-    /** Sets the registry whose namespaces are listed under their owners. */
-    void follow(Registry joined) {
-        registry = joined;
-    }
-
-    GatewayClusterView view() {
-        Map<String, List<String>> byOwner = Stream.ofNullable(registry)
-                .flatMap(joined -> joined.all().stream())
-                .map(NamespaceRegistry::name)
-                .collect(Collectors.groupingBy(
-                        slots::owner, Collectors.mapping(NamespaceName::value, Collectors.toList())));
-        List<GatewayMemberView> gateways = membership.all().stream()
-                .map(member -> new GatewayMemberView(
-                        member.id(),
-                        member.nodes(),
-                        member.console(),
-                        member.version(),
-                        member.since(),
-                        byOwner.getOrDefault(member.id(), List.of()),
-                        member.id().equals(membership.self()),
-                        OptionalLong.of(member.behind()),
-                        member.at()))
-                .toList();
-        return new GatewayClusterView(gateways, byOwner.getOrDefault("", List.of()), maintenance.warning());
+    public List<String> unownedNamespaces() {
+        return namespacesOf("");
     }
 }

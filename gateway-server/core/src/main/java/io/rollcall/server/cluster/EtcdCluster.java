@@ -3,7 +3,6 @@ package io.rollcall.server.cluster;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.forward.Forwarding;
@@ -24,10 +23,12 @@ import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.etcd.EtcdAddress;
@@ -43,9 +44,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Gateways that share their state through etcd, and divide the namespaces among themselves. */
 final class EtcdCluster implements Cluster {
@@ -59,7 +64,9 @@ final class EtcdCluster implements Cluster {
     private final OwnershipLoop loop;
     private final PeerDirectory peers;
     private final EtcdMaintenance maintenance;
-    private final ClusterStatus status;
+    private final Membership membership;
+    private final Slots slots;
+    private volatile @Nullable Registry registry;
 
     private EtcdCluster(
             GatewayConfig config,
@@ -94,8 +101,8 @@ final class EtcdCluster implements Cluster {
                 .build());
 
         GatewayLease lease = new GatewayLease(etcd, rules.ttl(), rules.maxAckWindow(), ticker);
-        Membership membership = new Membership(keys, self, ticker);
-        Slots slots = new Slots(rules, etcd, keys, lease, membership, ticker, background);
+        membership = new Membership(keys, self, ticker);
+        slots = new Slots(rules, etcd, keys, lease, membership, ticker, background);
         store = new EtcdStore(
                 etcd, keys, seen, slots, List.of(membership, slots), random, EtcdStore.TimeSource.real(ticker));
         slots.releaseStaleClaims();
@@ -118,7 +125,6 @@ final class EtcdCluster implements Cluster {
                 alarms,
                 config.get(Setting.DEV),
                 maintenanceTimer);
-        status = new ClusterStatus(membership, slots, maintenance);
 
         // Resources are closed in reverse order, so the store releases the slots first.
         resources.register(maintenance::saveSeenRevision);
@@ -169,7 +175,7 @@ final class EtcdCluster implements Cluster {
     public void join(Registry registry) {
         maintenance.start();
         loop.join(registry);
-        status.follow(registry);
+        this.registry = registry;
     }
 
     @Override
@@ -201,8 +207,13 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public Optional<GatewayClusterView> status() {
-        return Optional.of(status.view());
+    public Optional<ClusterStatus> status() {
+        Map<String, List<String>> byOwner = Stream.ofNullable(registry)
+                .flatMap(joined -> joined.all().stream())
+                .map(NamespaceRegistry::name)
+                .collect(Collectors.groupingBy(
+                        slots::owner, Collectors.mapping(NamespaceName::value, Collectors.toList())));
+        return Optional.of(new ClusterStatus(membership.self(), membership.all(), byOwner, maintenance.warning()));
     }
 
     @Override

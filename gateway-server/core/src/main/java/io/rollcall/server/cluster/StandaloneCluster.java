@@ -1,6 +1,5 @@
 package io.rollcall.server.cluster;
 
-import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.config.GatewayConfig;
@@ -38,7 +37,7 @@ record StandaloneCluster(RegistryStore registryStore, SqliteConsoleStore console
     }
 
     @Override
-    public Optional<GatewayClusterView> status() {
+    public Optional<ClusterStatus> status() {
         return Optional.empty();
     }
 

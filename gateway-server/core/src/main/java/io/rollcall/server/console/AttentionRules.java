@@ -24,7 +24,7 @@ import java.util.Optional;
 final class AttentionRules {
     private AttentionRules() {}
 
-    /** @param lockouts the refusals that keep nodes from sending heartbeats, by node ID; see {@link Lockouts} */
+    /** @param lockouts the refusals that keep nodes from sending heartbeats, by node ID */
     static List<Issue> of(
             NamespaceState state,
             Optional<MassFailure> massFailure,

@@ -3,8 +3,13 @@ package io.rollcall.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.adminui.ConsoleBackend.Issue;
+import io.rollcall.adminui.ConsoleReports;
+import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.NamespaceState;
@@ -15,20 +20,25 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
  * Caches the issues that {@link AttentionRules} finds in each snapshot of a namespace's state, because finding the
  * issues may require scanning every node. Thread-safe.
  */
-final class NamespaceAttention {
+public final class NamespaceAttention {
     /** How long advice about unresponsive nodes is cached. That advice depends on refusals, which change no state. */
     private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(10);
+
+    /** A node that is locked out keeps retrying, so its refusal is among the latest. */
+    private static final int MIN_SCANNED_REFUSALS = 1_000;
 
     private final Function<NamespaceName, Optional<MassFailure>> massFailure;
     private final StoreHealth store;
     private final Alarms alarms;
-    private final Lockouts lockouts;
+    private final ConsoleReports reports;
+    private final NodeViews views;
     private final Clock clock;
     /**
      * The cached result for each namespace state. Keys are weak and compared by identity, so an entry is dropped when
@@ -37,16 +47,22 @@ final class NamespaceAttention {
     private final Cache<NamespaceState, CachedResult> cache =
             Caffeine.newBuilder().weakKeys().build();
 
-    NamespaceAttention(
+    /**
+     * @param massFailure returns the details of a namespace's mass failure, or empty if there is none. A mass failure
+     *     means that a large fraction of the nodes have stopped sending heartbeats.
+     */
+    public NamespaceAttention(
             Function<NamespaceName, Optional<MassFailure>> massFailure,
             StoreHealth store,
             Alarms alarms,
-            Lockouts lockouts,
+            ConsoleReports reports,
+            NodeViews views,
             Clock clock) {
         this.massFailure = massFailure;
         this.store = store;
         this.alarms = alarms;
-        this.lockouts = lockouts;
+        this.reports = reports;
+        this.views = views;
         this.clock = clock;
     }
 
@@ -73,10 +89,32 @@ final class NamespaceAttention {
                     current.massFailure(),
                     current.storeFailure(),
                     current.alarms(),
-                    hasUnresponsiveNodes ? lockouts.find(name, state) : Map.of());
+                    hasUnresponsiveNodes ? lockouts(name, state) : Map.of());
             cached = new CachedResult(current, issues, now);
             cache.put(state, cached);
         }
         return cached.attention();
+    }
+
+    /**
+     * Finds the nodes that have sent no heartbeat since the gateway refused their certificate or token. Returns the
+     * latest such refusal of each node, ordered by node ID.
+     */
+    private Map<Integer, GatewayEvent> lockouts(NamespaceName namespace, NamespaceState state) {
+        EventQuery query = EventQuery.newest(
+                        MIN_SCANNED_REFUSALS + 2 * state.nodes().size())
+                .inNamespace(namespace.value())
+                .ofKind(EventKind.REFUSAL);
+        Map<Integer, GatewayEvent> latest = new TreeMap<>();
+        for (GatewayEvent event : reports.events(query).events()) {
+            if (event.isCertificateRefusal() || event.isTokenRefusal()) {
+                event.node().ifPresent(node -> latest.putIfAbsent(node, event));
+            }
+        }
+        latest.entrySet().removeIf(refusal -> state.node(NodeId.of(refusal.getKey()))
+                .map(node -> views.of(namespace, state, node)
+                        .wasActiveAfter(refusal.getValue().time()))
+                .orElse(true));
+        return latest;
     }
 }

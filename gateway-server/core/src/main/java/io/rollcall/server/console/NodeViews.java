@@ -3,17 +3,43 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleBackend.LeaderClaim;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.ConsoleReports.CertificateView;
+import io.rollcall.adminui.ConsoleReports.ConnectionView;
+import io.rollcall.adminui.ConsoleReports.JoinReport;
+import io.rollcall.adminui.ConsoleReports.NodeReport;
+import io.rollcall.adminui.ConsoleReports.TokenView;
+import io.rollcall.server.auth.ConnectionInfo;
+import io.rollcall.server.auth.Connections;
+import io.rollcall.server.auth.cert.CertificateInfo;
+import io.rollcall.server.auth.identity.Caller.NodeCaller;
+import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
-/** Converts the registry's nodes to the view objects that the console displays. */
-public record NodeViews(Leases leases, LeaderClaims claims, Clock clock) {
+/** Describes a node for the console: its record in the registry, its heartbeats and its connections. Thread-safe. */
+public record NodeViews(
+        Leases leases,
+        LeaseSettings settings,
+        LeaderClaims claims,
+        HeartbeatRecorder heartbeats,
+        Connections connections,
+        Clock clock) {
+    /**
+     * A lease renewal within this time after a node's registration is not counted as a heartbeat. Registering a node
+     * starts its lease slightly after the recorded registration time. Without this margin, the start of the lease would
+     * be mistaken for the node's first heartbeat.
+     */
+    private static final int REGISTRATION_MARGIN_MILLIS = 250;
 
     NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
         Instant now = clock.instant();
@@ -32,6 +58,53 @@ public record NodeViews(Leases leases, LeaderClaims claims, Clock clock) {
                 Duration.between(lastSeen, now),
                 node.revision(),
                 claims.of(namespace, node.session()).map(claim -> view(claim, state)));
+    }
+
+    NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {
+        Incarnation incarnation = node.session().incarnation();
+        return new NodeReport(
+                of(namespace, state, node),
+                state.revision(),
+                node.statusSince(),
+                node.epoch(),
+                incarnation.implicit() ? 0 : incarnation.number(),
+                settings.heartbeatInterval(),
+                settings.nodeTimeout(),
+                connectionsOf(namespace, node.id()),
+                heartbeats.of(namespace, node.id()));
+    }
+
+    JoinReport joinReport(NamespaceName name, NamespaceState state, NodeId id) {
+        Optional<Node> live = state.live(id);
+        List<ConnectionView> open = connectionsOf(name, id);
+        return new JoinReport(
+                open.isEmpty() ? Optional.empty() : Optional.of(open.get(open.size() - 1)),
+                live.map(Node::joinedAt),
+                live.map(node -> of(name, state, node).lastSeen())
+                        .filter(lastSeen ->
+                                lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))),
+                state.node(id).map(node -> of(name, state, node)));
+    }
+
+    private List<ConnectionView> connectionsOf(NamespaceName namespace, NodeId node) {
+        return connections.of(new NodeCaller(namespace, node)).stream()
+                .map(NodeViews::view)
+                .toList();
+    }
+
+    private static ConnectionView view(ConnectionInfo connection) {
+        CertificateInfo certificate = connection.certificate();
+        return new ConnectionView(
+                connection.address(),
+                new CertificateView(
+                        connection.spiffeId(),
+                        certificate.subject(),
+                        certificate.issuer(),
+                        certificate.serial(),
+                        certificate.fingerprint(),
+                        certificate.notBefore(),
+                        certificate.notAfter()),
+                connection.token().map(token -> new TokenView(token.id(), token.validUntil())));
     }
 
     private static LeaderClaim view(LeaderClaims.Claim claim, NamespaceState state) {
