@@ -5,6 +5,7 @@ import static io.rollcall.server.testing.GeneratedDocs.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.GeneratedDocs;
 import java.io.IOException;
@@ -58,6 +59,7 @@ class SettingsReferenceTest {
         assertThat(mentioned).hasSizeGreaterThan(40);
         Setting.names().forEach(mentioned::remove);
         mentioned.removeAll(namespaceKeys());
+        Stream.of(Kind.values()).map(Kind::logName).forEach(mentioned::remove); // audit events have similar names
         mentioned.removeIf(name -> Files.exists(Checkout.path("scripts").resolve(name)));
         assertThat(mentioned).isEmpty();
     }
