@@ -4,38 +4,12 @@ import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.trust.KeySetListener;
 import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NamespaceName;
-import java.util.List;
 
 /**
  * Receives authentication events for connections, tokens and signing keys. Methods may be called on event loops, so
  * they must not block or throw.
  */
 public interface IdentityListener extends KeySetListener {
-    /** A listener that ignores all events. */
-    IdentityListener NOOP = new IdentityListener() {
-        @Override
-        public void connected(CallIdentity identity) {}
-
-        @Override
-        public void tokenAccepted(CallIdentity identity) {}
-
-        @Override
-        public void disconnected(CallIdentity identity, RefusedException reason) {}
-
-        @Override
-        public void keysFetched(NamespaceName namespace) {}
-
-        @Override
-        public void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons) {}
-
-        @Override
-        public void connectionLimitReached(String port, String address) {}
-
-        @Override
-        public void handshakeFailed(HandshakeFailure failure) {}
-    };
-
     /** Called when a handshake has completed and the client certificate was accepted. */
     void connected(CallIdentity identity);
 

@@ -3,12 +3,10 @@ package io.rollcall.server.transport;
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.internal.tcnative.CertificateVerifier;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
+import io.rollcall.server.auth.cert.ChainTrustManager;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * A trust manager that makes the server send the appropriate TLS alert (RFC 8446 §6.2) when it refuses a client
@@ -27,16 +25,17 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * <p>An untrusted certificate and an unknown namespace get the same alert, so that a client cannot find out which
  * namespaces exist.
  */
-final class AlertingTrustManager extends X509ExtendedTrustManager {
-    private final X509ExtendedTrustManager delegate;
+final class AlertingTrustManager extends ChainTrustManager {
+    private final ChainTrustManager delegate;
 
-    AlertingTrustManager(X509ExtendedTrustManager delegate) {
+    AlertingTrustManager(ChainTrustManager delegate) {
         this.delegate = delegate;
     }
 
-    private void check(X509Certificate[] chain, String authType, SSLEngine engine) throws CertificateException {
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         try {
-            delegate.checkClientTrusted(chain, authType, engine);
+            delegate.checkClientTrusted(chain, authType);
         } catch (CertificateRefusedException e) {
             throw new OpenSslCertificateException(e, verificationError(e.reason()));
         }
@@ -50,44 +49,5 @@ final class AlertingTrustManager extends X509ExtendedTrustManager {
                 CertificateVerifier.X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
             default -> CertificateVerifier.X509_V_ERR_CERT_REJECTED;
         };
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
-        check(chain, authType, engine);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        delegate.checkClientTrusted(chain, authType, socket);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        delegate.checkClientTrusted(chain, authType);
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return delegate.getAcceptedIssuers();
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
-        delegate.checkServerTrusted(chain, authType, engine);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        delegate.checkServerTrusted(chain, authType, socket);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        delegate.checkServerTrusted(chain, authType);
     }
 }

@@ -8,9 +8,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.rollcall.server.auth.cert.ChainTrustManager;
 import java.util.List;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Builds the TLS context of the gRPC servers. The context allows TLS 1.3. It also allows TLS 1.2, but only with cipher
@@ -49,7 +49,7 @@ public final class ServerTls {
      *     back to the JDK's TLS implementation.
      */
     public static SslContext context(
-            ServerCertificate certificate, X509ExtendedTrustManager trust, TransportSettings settings) {
+            ServerCertificate certificate, ChainTrustManager trust, TransportSettings settings) {
         if (!OpenSsl.isAvailable()) {
             throw new IllegalStateException(
                     "the native TLS library (netty-tcnative) is not available on this system",

@@ -11,7 +11,7 @@ import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.NoopIdentityListener;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.config.ConfigReader;
@@ -55,7 +55,7 @@ class GrpcEndpointTest {
                         .with(Setting.TLS_KEY, key)),
                 Duration.ZERO,
                 new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
-                SocketTracker.forNodes(100, List.of(), IdentityListener.NOOP, System::nanoTime),
+                SocketTracker.forNodes(100, List.of(), new NoopIdentityListener(), System::nanoTime),
                 new ServerTransportFilter() {},
                 List.of(),
                 List.of(),

@@ -1,13 +1,11 @@
 package io.rollcall.server.auth.cert;
 
+import com.google.common.hash.Hashing;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.text.Printable;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.HexFormat;
 
 /**
  * A summary of a certificate for display.
@@ -34,8 +32,8 @@ public record CertificateInfo(
 
     private static String fingerprint(X509Certificate certificate) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
-        } catch (NoSuchAlgorithmException | CertificateEncodingException e) {
+            return Hashing.sha256().hashBytes(certificate.getEncoded()).toString();
+        } catch (CertificateEncodingException e) {
             throw new IllegalStateException("cannot compute the certificate's SHA-256 fingerprint", e);
         }
     }

@@ -1,7 +1,6 @@
 package io.rollcall.server.auth.token;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import com.google.common.hash.Hashing;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -17,12 +16,8 @@ public final class TokenPresenter {
     /** @param spiffeId the SPIFFE ID in {@code certificate}, which a token's subject must match */
     public TokenPresenter(String spiffeId, X509Certificate certificate) throws CertificateEncodingException {
         this.spiffeId = spiffeId;
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            this.thumbprint = Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        byte[] hash = Hashing.sha256().hashBytes(certificate.getEncoded()).asBytes();
+        this.thumbprint = Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
     }
 
     String spiffeId() {

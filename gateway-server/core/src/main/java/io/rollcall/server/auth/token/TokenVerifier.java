@@ -1,5 +1,6 @@
 package io.rollcall.server.auth.token;
 
+import com.google.common.hash.Hashing;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.server.auth.cert.CertificateLimits;
@@ -8,7 +9,6 @@ import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,12 +160,8 @@ public final class TokenVerifier {
     }
 
     private static String digest(String jwt) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(jwt.getBytes(StandardCharsets.UTF_8));
-            return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        byte[] hash = Hashing.sha256().hashString(jwt, StandardCharsets.UTF_8).asBytes();
+        return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
     }
 
     private Instant checkTimes(TokenClaims claims, Instant now) {

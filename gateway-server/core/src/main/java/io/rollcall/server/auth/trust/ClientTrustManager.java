@@ -2,7 +2,11 @@ package io.rollcall.server.auth.trust;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
+import io.rollcall.server.auth.cert.ChainTrustManager;
 import io.rollcall.server.auth.cert.ChainValidator;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.LeafValidator;
@@ -10,17 +14,11 @@ import io.rollcall.server.auth.cert.PresentedCertificate;
 import io.rollcall.server.auth.cert.ValidPath;
 import io.rollcall.server.auth.identity.SpiffeId;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
-import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * certificate for another tenant. This class is thread-safe. It runs on the event loop, performs no I/O, and takes
  * about 0.1 ms per new connection.
  */
-public final class ClientTrustManager extends X509ExtendedTrustManager {
+public final class ClientTrustManager extends ChainTrustManager {
     private static final Logger log = LoggerFactory.getLogger(ClientTrustManager.class);
     private static final int CACHE_SIZE = 10_000;
     private final TrustPolicies policies;
@@ -48,7 +46,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
      * Successful validation results, keyed by the hash of the chain. Each chain is checked during the handshake and
      * again when its connection is registered; the cache avoids validating the path twice.
      */
-    private final Cache<ByteBuffer, Validation> cache = Caffeine.newBuilder()
+    private final Cache<HashCode, Validation> cache = Caffeine.newBuilder()
             .maximumSize(CACHE_SIZE)
             .executor(Runnable::run)
             .build();
@@ -115,7 +113,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
                     Reason.NAMESPACE_UNKNOWN, "the certificate names an unknown trust domain or namespace");
         }
         Instant now = clock.instant();
-        ByteBuffer chainHash = hash(chain);
+        HashCode chainHash = hash(chain);
         Validation cached = cache.getIfPresent(chainHash);
         if (cached != null && cached.isCurrent(policy.generation(), now.toEpochMilli())) {
             return cached;
@@ -147,16 +145,12 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private static ByteBuffer hash(X509Certificate[] chain) throws CertificateException {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (X509Certificate certificate : chain) {
-                digest.update(certificate.getEncoded());
-            }
-            return ByteBuffer.wrap(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
+    private static HashCode hash(X509Certificate[] chain) throws CertificateException {
+        Hasher hasher = Hashing.sha256().newHasher();
+        for (X509Certificate certificate : chain) {
+            hasher.putBytes(certificate.getEncoded());
         }
+        return hasher.hash();
     }
 
     private PresentedCertificate describe(X509Certificate leaf) {
@@ -175,61 +169,15 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private void check(X509Certificate[] chain) throws CertificateRefusedException {
-        var unused = validate(chain);
-    }
-
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         try {
-            check(chain);
+            var unused = validate(chain);
         } catch (RuntimeException | Error e) {
             // Exit the process if the heap is exhausted. If the error were only rethrown, the TLS layer would swallow
             // it and fail only this handshake.
             var unused = OutOfMemory.exitOrRefuse(e);
             throw e;
         }
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain);
-    }
-
-    /**
-     * Returns an empty array. The TLS layer copies the accepted issuers once at setup and sends their names to every
-     * client. Listing the CAs here would therefore reveal every tenant's CAs to anyone who connects.
-     */
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return new X509Certificate[0];
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
-        throw clientsOnly();
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        throw clientsOnly();
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw clientsOnly();
-    }
-
-    private static CertificateException clientsOnly() {
-        return new CertificateException("this trust manager validates only client certificates");
     }
 }

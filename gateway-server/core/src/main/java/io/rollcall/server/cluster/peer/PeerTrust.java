@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster.peer;
 
 import io.rollcall.server.auth.cert.CertificateRefusedException;
+import io.rollcall.server.auth.cert.ChainTrustManager;
 import io.rollcall.server.auth.cert.ChainValidator;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.LeafValidator;
@@ -11,7 +12,6 @@ import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.ops.alarm.Alarms;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -20,8 +20,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Verifies during the TLS handshake that a peer (another gateway) belongs to the same gateway cluster as this gateway.
@@ -151,7 +149,7 @@ public final class PeerTrust {
     }
 
     /** Returns a trust manager for incoming connections, which accepts any gateway of the gateway cluster. */
-    public X509ExtendedTrustManager trustManagerForAnyPeer() {
+    public ChainTrustManager trustManagerForAnyPeer() {
         return new PeerTrustManager(this::identify);
     }
 
@@ -161,7 +159,7 @@ public final class PeerTrust {
      * @param onAccepted called with the peer each time a handshake accepts the peer's certificate
      * @param onRefused receives the reason if the peer's certificate is invalid
      */
-    public X509ExtendedTrustManager trustManagerFor(String id, Consumer<Peer> onAccepted, Consumer<Reason> onRefused) {
+    public ChainTrustManager trustManagerFor(String id, Consumer<Peer> onAccepted, Consumer<Reason> onRefused) {
         return new PeerTrustManager(chain -> {
             Peer found;
             try {
@@ -186,23 +184,11 @@ public final class PeerTrust {
     }
 
     /** A trust manager that applies the same check to clients and servers. */
-    private static final class PeerTrustManager extends X509ExtendedTrustManager {
+    private static final class PeerTrustManager extends ChainTrustManager {
         private final Check check;
 
         PeerTrustManager(Check check) {
             this.check = check;
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
-            check.check(chain);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            check.check(chain);
         }
 
         @Override
@@ -211,25 +197,8 @@ public final class PeerTrust {
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
-            check.check(chain);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            check.check(chain);
-        }
-
-        @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             check.check(chain);
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
         }
     }
 }

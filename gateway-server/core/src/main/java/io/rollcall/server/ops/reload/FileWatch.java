@@ -1,14 +1,12 @@
 package io.rollcall.server.ops.reload;
 
+import com.google.common.hash.Hashing;
 import io.rollcall.server.ops.system.OpenFiles;
 import io.rollcall.server.ops.system.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -150,12 +148,9 @@ public final class FileWatch {
 
     private static String content(Path file) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(SmallFile.bytes(file));
-            return HexFormat.of().formatHex(hash);
+            return Hashing.sha256().hashBytes(SmallFile.bytes(file)).toString();
         } catch (IOException e) {
             return unreadable(e);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }
     }
 

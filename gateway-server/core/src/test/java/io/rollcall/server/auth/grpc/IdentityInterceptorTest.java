@@ -14,7 +14,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connections;
-import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.NoopIdentityListener;
 import io.rollcall.server.auth.identity.RequiredCredentials;
 import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
@@ -65,8 +65,8 @@ class IdentityInterceptorTest {
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         connections = new Connections(
-                policies, quotas::maxConnections, trust, tokens, IdentityListener.NOOP, Clock.systemUTC());
-        authenticator = new Authenticator(trust, connections, tokens, IdentityListener.NOOP);
+                policies, quotas::maxConnections, trust, tokens, new NoopIdentityListener(), Clock.systemUTC());
+        authenticator = new Authenticator(trust, connections, tokens, new NoopIdentityListener());
         identifier = new ConnectionIdentifier(authenticator, transport -> disconnects::incrementAndGet);
     }
 

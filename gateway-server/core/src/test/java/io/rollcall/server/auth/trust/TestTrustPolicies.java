@@ -2,7 +2,7 @@ package io.rollcall.server.auth.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.NoopIdentityListener;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.namespace.NamespaceName;
@@ -36,7 +36,7 @@ public final class TestTrustPolicies {
                 policies,
                 clock,
                 new Alarms(clock, alarmNamespace -> {}),
-                IdentityListener.NOOP,
+                new NoopIdentityListener(),
                 background,
                 background);
     }

@@ -9,7 +9,7 @@ import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.NoopIdentityListener;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm;
@@ -107,7 +107,7 @@ class TrustPolicyReloadTest {
         ConfigSource source = new ConfigSource(yaml, overrides);
         ReloadReports reports = new ReloadReports(alarms, reloadListener);
         TrustPolicyLoader loader =
-                new TrustPolicyLoader(policies, clock, alarms, IdentityListener.NOOP, background, background);
+                new TrustPolicyLoader(policies, clock, alarms, new NoopIdentityListener(), background, background);
         TrustPolicyReload reload = TrustPolicyReload.begin(source.read().identity(), loader, policies, reports, clock);
         reloader = new TestReloader(source, reports, reload);
     }
