@@ -98,16 +98,13 @@ public final class CertificateReloader implements Reloadable {
 
     @Override
     public void checkExpiry() {
-        Subject subject = Subject.of(AlarmType.CERTIFICATE_EXPIRED);
-        if (clock.instant().isAfter(expiry.get())) {
-            reports.alarms()
-                    .raise(
-                            subject,
-                            "the server certificate expired on " + expiry.get(),
-                            "nodes cannot open new connections",
-                            "replace the files that tls-certificate and tls-key point to");
-        } else {
-            reports.alarms().clear(subject);
-        }
+        Instant notAfter = expiry.get();
+        reports.alarms()
+                .raiseIf(
+                        clock.instant().isAfter(notAfter),
+                        AlarmType.CERTIFICATE_EXPIRED,
+                        "the server certificate expired on " + notAfter,
+                        "nodes cannot open new connections",
+                        "replace the files that tls-certificate and tls-key point to");
     }
 }

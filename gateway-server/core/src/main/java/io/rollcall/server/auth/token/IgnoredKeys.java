@@ -3,7 +3,6 @@ package io.rollcall.server.auth.token;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The JWKS keys that the gateway ignores, and the reason for ignoring each one. RFC 7517 §5 recommends ignoring keys
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
  */
 public record IgnoredKeys(int count, Cause worst, List<Key> first) {
     static final int MAX_REPORTED = 32;
-    static final IgnoredKeys NONE = new IgnoredKeys(0, Cause.OTHER_USE, List.of());
 
     public IgnoredKeys {
         first = List.copyOf(first);
@@ -67,6 +65,6 @@ public record IgnoredKeys(int count, Cause worst, List<Key> first) {
 
     @Override
     public String toString() {
-        return describe().stream().collect(Collectors.joining("; "));
+        return String.join("; ", describe());
     }
 }

@@ -35,11 +35,6 @@ public final class TrustPolicies {
     private volatile Consumer<NamespaceName> onServed = namespace -> {};
     private volatile Consumer<NamespaceName> onDropped = namespace -> {};
 
-    /** Creates an instance with an empty certificate blocklist. */
-    TrustPolicies() {
-        this((holder, serial) -> false);
-    }
-
     /**
      * @param isBlocked looks up a certificate's holder and serial number in the {@link CertificateBlocklist}. Code that
      *     changes the blocklist must call {@link #advanceGeneration} afterwards, so that open connections are checked

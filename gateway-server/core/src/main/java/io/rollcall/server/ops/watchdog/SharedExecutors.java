@@ -50,7 +50,8 @@ public final class SharedExecutors implements AutoCloseable {
         var unused = timers.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    private static ThreadFactory daemon(String name) {
+    /** Returns a factory of daemon threads that all have the given name. */
+    static ThreadFactory daemon(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);

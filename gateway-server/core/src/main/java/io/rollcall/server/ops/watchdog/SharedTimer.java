@@ -18,11 +18,7 @@ public final class SharedTimer extends ScheduledThreadPoolExecutor {
 
     /** @param name the name of the thread, which is a daemon thread and starts with the first task */
     public SharedTimer(String name) {
-        super(1, task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        super(1, SharedExecutors.daemon(name));
         this.heartbeat = new ThreadHeartbeat(name);
     }
 

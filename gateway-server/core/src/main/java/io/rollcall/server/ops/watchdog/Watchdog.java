@@ -95,11 +95,8 @@ public final class Watchdog implements AutoCloseable {
     }
 
     private static Executor newListenerExecutor() {
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "watchdog-alarm");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), SharedExecutors.daemon("watchdog-alarm"));
     }
 
     /** Starts watching a thread. */

@@ -217,7 +217,7 @@ class KeySetReaderTest {
         assertThat(keys.withKid("k"))
                 .extracting(TokenKey::algorithm)
                 .containsExactly(JWSAlgorithm.ES256, JWSAlgorithm.RS256, JWSAlgorithm.ES256);
-        assertThat(keys.ignored()).isEqualTo(IgnoredKeys.NONE);
+        assertThat(keys.ignored()).isEqualTo(new IgnoredKeys(0, IgnoredKeys.Cause.OTHER_USE, List.of()));
     }
 
     @Test

@@ -66,7 +66,7 @@ class TrustPolicyReloadTest {
     private final TestClock clock = new TestClock(NOW);
     private final Alarms alarms = new Alarms(clock, namespace -> {});
     private final TestReloader.RecordingListener reloadListener = new TestReloader.RecordingListener();
-    private final TrustPolicies policies = new TrustPolicies();
+    private final TrustPolicies policies = new TrustPolicies((holder, serial) -> false);
     private final List<String> policyEvents = new ArrayList<>();
     private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
     private @Nullable TestReloader reloader;

@@ -62,7 +62,7 @@ class TrustPolicyTest {
     private CertificateIssuer second;
     private X509Certificate issuedByFirst;
     private X509Certificate issuedBySecond;
-    private final TrustPolicies policies = new TrustPolicies();
+    private final TrustPolicies policies = new TrustPolicies((holder, serial) -> false);
     private final TrustPolicyLoader loader =
             TestTrustPolicies.loader(policies, clock, Executors.newSingleThreadScheduledExecutor());
     private TrustMaterial active;
