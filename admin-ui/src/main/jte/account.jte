@@ -20,7 +20,7 @@
         <input class="sr" name="username" value="${model.user()}" autocomplete="username" tabindex="-1" aria-hidden="true" readonly>
         <label for="password">Current password</label>
         <input id="password" name="password" type="password" autocomplete="current-password" maxlength="200" required>
-        @template.part.newpassword(minLength = model.minPasswordLength())
+        @template.part.newpassword()
         <button class="button primary" type="submit">Change password</button>
     </form>
     <p class="small">Changing your password signs you out of your other sessions.</p>

@@ -11,7 +11,7 @@
         <input type="hidden" name="next" value="${model.next()}">
         <label for="user">User name</label>
         <input id="user" name="username" value="${model.user()}" autocomplete="username" readonly>
-        @template.part.newpassword(minLength = model.minPasswordLength())
+        @template.part.newpassword()
         <button class="button primary" type="submit">Set password</button>
     </form>
     <form method="post" action="/signout">

@@ -9,8 +9,6 @@
         <li>Connect the node to <code>${model.address()}</code> over TLS and call <code>RegisterNode</code>.</li>
         <li>The first node in a namespace bootstraps the cluster. All other nodes join that cluster.</li>
     </ol>
-    @if(model.hasConnectPage())
-        <p><a class="button primary" href="/connect">Connect a node</a></p>
-    @endif
+    <p><a class="button primary" href="/connect">Connect a node</a></p>
 </section>
 @endif

@@ -36,7 +36,6 @@ import io.rollcall.adminui.page.Assets;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.ErrorPages;
 import io.rollcall.adminui.page.MalformedRequests;
-import io.rollcall.adminui.page.Navigation;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.security.SecurityPage;
 import io.rollcall.adminui.signin.AccountPage;
@@ -130,20 +129,6 @@ public final class AdminConsole implements AutoCloseable {
                 throw new IllegalArgumentException("console port: " + port + " (expected: 0 to 65535)");
             }
         }
-
-        /** Creates settings for a standalone gateway without an OIDC provider. */
-        public Settings(String host, int port, Path certificateChain, Path privateKey, Path dataDir) {
-            this(
-                    host,
-                    port,
-                    List.of(),
-                    certificateChain,
-                    privateKey,
-                    dataDir,
-                    Optional.empty(),
-                    Optional.empty(),
-                    false);
-        }
     }
 
     /** Creates the gateway's endpoints that share the console's port, such as the probes and the metrics. */
@@ -213,8 +198,7 @@ public final class AdminConsole implements AutoCloseable {
         Optional<AttemptCookies> attempts =
                 settings.oidc().isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
         ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
-        Navigation navigation = new Navigation();
-        Pages pages = new Pages(assets, navigation, broadcaster::tick);
+        Pages pages = new Pages(assets, settings.isClustered(), broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
@@ -256,9 +240,9 @@ public final class AdminConsole implements AutoCloseable {
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
             new AccountsPage(accounts, pages, actions, clock).register(config.routes);
             new TokensPage(tokens, pages, actions, clock).register(config.routes);
-            new OverviewPage(navigation, pages, clock).register(config.routes);
+            new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);
-            new SearchPage(navigation).register(config.routes);
+            new SearchPage().register(config.routes);
             new NamespacePage(pages, clock).register(config.routes);
             new NodePage(pages, clock).register(config.routes);
             new QuotasPage(pages).register(config.routes);
@@ -284,7 +268,6 @@ public final class AdminConsole implements AutoCloseable {
             new ErrorPages(pages).register(config.routes);
         });
         AdminConsole console = new AdminConsole(accounts, broadcaster, server, tls);
-        navigation.setRoutes(console.paths());
         try {
             server.start();
             return console;

@@ -38,12 +38,7 @@ public interface ConsoleActions {
      * @param conditions the conditions for every write to the {@link ConsoleStore} on this user's behalf. They fail if
      *     the user's account is changed or removed while the request is in progress.
      */
-    record Actor(String user, String address, List<Change> conditions) {
-        /** Creates an actor who has no console account. */
-        public Actor(String user, String address) {
-            this(user, address, List.of());
-        }
-    }
+    record Actor(String user, String address, List<Change> conditions) {}
 
     /**
      * Thrown when an action is refused. The message is shown to the user and explains what was or was not done, and

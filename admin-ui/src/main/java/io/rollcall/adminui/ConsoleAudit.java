@@ -11,26 +11,6 @@ import java.io.IOException;
  * socket and never from a header.
  */
 public interface ConsoleAudit {
-    /** An implementation that records nothing. */
-    ConsoleAudit NONE = new ConsoleAudit() {
-        @Override
-        public void signedIn(String user, String address) {}
-
-        @Override
-        public void signedInWithOidc(String user, String displayName, String address) {}
-
-        @Override
-        public void signedOut(String user, String address) {}
-
-        @Override
-        public void signInRefused(String user, String address, RefusalReason reason) {}
-
-        @Override
-        public void recordAction(String user, String address, UserAction action) {}
-
-        @Override
-        public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {}
-    };
 
     /**
      * An action that a console user requests.

@@ -2,6 +2,7 @@ package io.rollcall.adminui;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.stream.IntStream;
 
 /** A series of values measured at equal intervals, oldest first. The last value is the current one. Immutable. */
 public final class Samples {
@@ -21,6 +22,10 @@ public final class Samples {
 
     public int get(int index) {
         return values[index];
+    }
+
+    public IntStream stream() {
+        return Arrays.stream(values);
     }
 
     /** Returns the newest value, or 0 if the series is empty. */

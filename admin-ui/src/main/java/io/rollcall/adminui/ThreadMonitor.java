@@ -5,17 +5,6 @@ package io.rollcall.adminui;
  * console thread dies. These methods do not block, but a call may exit the process instead of returning.
  */
 public interface ThreadMonitor {
-    /** A monitor that ignores all reports. */
-    ThreadMonitor NONE = new ThreadMonitor() {
-        @Override
-        public void heartbeat() {}
-
-        @Override
-        public void failed(Throwable cause) {}
-
-        @Override
-        public void requestFailed(Error error) {}
-    };
 
     /**
      * Called periodically by the thread that pushes updates to open console pages, to show that the thread is not hung.

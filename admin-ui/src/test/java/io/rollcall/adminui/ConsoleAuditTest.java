@@ -93,7 +93,9 @@ class ConsoleAuditTest extends ConsoleTest {
         Browser viewer = fixture.signedIn("anna", "viewer", "alpha");
         Map<String, String> form =
                 Map.of("csrf", viewer.csrf(), "reason", "r", "member", "alpha/node/1", "serial", "1f", "value", "5");
-        fixture.backend.admission().block(new Actor("admin", ""), new MemberCertificate("alpha/node/2", "2e"), "r");
+        fixture.backend
+                .admission()
+                .block(new Actor("admin", "", List.of()), new MemberCertificate("alpha/node/2", "2e"), "r");
         for (String path : List.of(
                 "/certificates/block",
                 "/certificates/unblock?member=alpha/node/2&serial=2e",

@@ -99,7 +99,7 @@ public final class ConsoleFixture implements AutoCloseable {
                 store,
                 backend,
                 audit,
-                ThreadMonitor.NONE,
+                TestConsoles.NO_THREAD_MONITOR,
                 monitoring,
                 timings,
                 ticker,

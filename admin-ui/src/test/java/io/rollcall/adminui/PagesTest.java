@@ -213,10 +213,9 @@ class PagesTest extends ConsoleTest {
         fixture.close();
         ConsoleBackend broken = new BrokenBackend();
         try (AdminConsole console = start(
-                new Settings("localhost", 0, fixture.certificates.chain(), fixture.certificates.key(), fixture.data),
+                TestConsoles.settings(0, fixture.certificates.chain(), fixture.certificates.key(), fixture.data),
                 store,
-                broken,
-                ConsoleAudit.NONE)) {
+                broken)) {
             Browser visitor = new Browser(fixture.certificates, console.port());
             visitor.signIn(fixture.password());
             for (String path : new String[] {"/namespaces/alpha", "/api/v1/namespaces/alpha"}) {
@@ -279,21 +278,18 @@ class PagesTest extends ConsoleTest {
     @Test
     void rsaKeys_areSupported_andAWrongKeyGivesAClearError() throws Exception {
         Certificates rsa = Certificates.writeTo(directory, "RSA");
-        try (AdminConsole console = start(
-                new Settings("localhost", 0, rsa.chain(), rsa.key(), fixture.data),
-                store,
-                fixture.backend,
-                ConsoleAudit.NONE)) {
+        try (AdminConsole console =
+                start(TestConsoles.settings(0, rsa.chain(), rsa.key(), fixture.data), store, fixture.backend)) {
             assertThat(new Browser(rsa, console.port()).get("/signin").statusCode())
                     .isEqualTo(200);
         }
-        Settings mixed = new Settings("localhost", 0, rsa.chain(), fixture.certificates.key(), fixture.data);
-        assertThatThrownBy(() -> start(mixed, store, fixture.backend, ConsoleAudit.NONE))
+        Settings mixed = TestConsoles.settings(0, rsa.chain(), fixture.certificates.key(), fixture.data);
+        assertThatThrownBy(() -> start(mixed, store, fixture.backend))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is not the private key of");
         Path nothing = Files.writeString(directory.resolve("nothing.pem"), "nothing");
-        Settings empty = new Settings("localhost", 0, rsa.chain(), nothing, fixture.data);
-        assertThatThrownBy(() -> start(empty, store, fixture.backend, ConsoleAudit.NONE))
+        Settings empty = TestConsoles.settings(0, rsa.chain(), nothing, fixture.data);
+        assertThatThrownBy(() -> start(empty, store, fixture.backend))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("contains no private key");
     }
@@ -301,13 +297,9 @@ class PagesTest extends ConsoleTest {
     @Test
     void portInUse_givesAClearError_andLeaksNoListener() {
         int listeners = fixture.backend.listenerCount();
-        Settings taken = new Settings(
-                "localhost",
-                fixture.console.port(),
-                fixture.certificates.chain(),
-                fixture.certificates.key(),
-                fixture.data);
-        assertThatThrownBy(() -> start(taken, store, fixture.backend, ConsoleAudit.NONE))
+        Settings taken = TestConsoles.settings(
+                fixture.console.port(), fixture.certificates.chain(), fixture.certificates.key(), fixture.data);
+        assertThatThrownBy(() -> start(taken, store, fixture.backend))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on localhost:" + fixture.console.port());
         assertThat(fixture.backend.listenerCount()).isEqualTo(listeners);
@@ -319,8 +311,8 @@ class PagesTest extends ConsoleTest {
         return new ObjectMapper().readTree(response.body());
     }
 
-    private static AdminConsole start(Settings settings, ConsoleStore store, ConsoleBackend backend, ConsoleAudit audit)
+    private static AdminConsole start(Settings settings, ConsoleStore store, ConsoleBackend backend)
             throws IOException {
-        return AdminConsole.start(settings, store, backend, audit, ThreadMonitor.NONE, apiTokens -> List.of());
+        return TestConsoles.start(settings, store, backend, apiTokens -> List.of());
     }
 }

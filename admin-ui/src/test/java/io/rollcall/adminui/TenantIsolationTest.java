@@ -64,7 +64,7 @@ class TenantIsolationTest extends ConsoleTest {
             fixture.backend.setGatewayIssues(ISSUE);
         });
         SampleEvents.fill(fixture.backend.reports(), OTHER);
-        Actor marked = new Actor(MARKER, "");
+        Actor marked = new Actor(MARKER, "", List.of());
         fixture.backend.admission().block(marked, new MemberCertificate(OTHER + "/node/777", "777"), MARKER);
         fixture.backend.admission().changeQuota(marked, OTHER, "quota-nodes", "777", MARKER, Optional.empty());
         // Tenant alpha may see the event below, which belongs to alpha's namespace. However, alpha must not see the IP

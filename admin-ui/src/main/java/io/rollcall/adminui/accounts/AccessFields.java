@@ -1,11 +1,11 @@
 package io.rollcall.adminui.accounts;
 
 import io.javalin.http.Context;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The values of the form fields that select a role and the namespaces in which the role applies. The account form and
@@ -38,11 +38,10 @@ public record AccessFields(String role, String scope, String namespaces) {
     }
 
     static AccessFields from(Context ctx) {
-        return new AccessFields(formValue(ctx, "role"), formValue(ctx, "scope"), formValue(ctx, "namespaces"));
-    }
-
-    static String formValue(Context ctx, String field) {
-        return Objects.requireNonNullElse(ctx.formParam(field), "").strip();
+        return new AccessFields(
+                Parameters.formValue(ctx, "role"),
+                Parameters.formValue(ctx, "scope"),
+                Parameters.formValue(ctx, "namespaces"));
     }
 
     /** Returns the roles that the form offers. */

@@ -12,6 +12,7 @@ import io.rollcall.adminui.page.AuditedActions.Action;
 import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.records.ConsoleStore.Change;
 import java.time.Clock;
@@ -58,7 +59,7 @@ public final class AccountsPage {
     }
 
     private void add(Context ctx) {
-        String name = AccessFields.formValue(ctx, "user").toLowerCase(Locale.ROOT);
+        String name = Parameters.formValue(ctx, "user").toLowerCase(Locale.ROOT);
         AccessFields fields = AccessFields.from(ctx);
         try {
             requireAvailableName(name);

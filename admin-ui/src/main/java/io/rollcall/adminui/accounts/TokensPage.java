@@ -10,6 +10,7 @@ import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Access;
 import java.time.Clock;
 import java.time.Duration;
@@ -47,8 +48,8 @@ public final class TokensPage {
     }
 
     private void create(Context ctx) {
-        String name = AccessFields.formValue(ctx, "token").toLowerCase(Locale.ROOT);
-        String days = AccessFields.formValue(ctx, "days");
+        String name = Parameters.formValue(ctx, "token").toLowerCase(Locale.ROOT);
+        String days = Parameters.formValue(ctx, "days");
         AccessFields fields = AccessFields.from(ctx);
         try {
             requireAvailableName(name);

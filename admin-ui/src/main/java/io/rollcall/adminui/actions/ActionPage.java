@@ -10,6 +10,7 @@ import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.WriteConflictException;
@@ -53,7 +54,7 @@ public final class ActionPage {
         Viewer viewer = Viewer.of(ctx);
         String namespace = visibleNamespace(viewer, action.namespace());
         actions.requireRole(ctx, new UserAction(action.name(), namespace, action.details()), role, scope);
-        String reason = reason(ctx);
+        String reason = Parameters.formValue(ctx, "reason");
         if (reason.isEmpty() || reason.length() > MAX_REASON_LENGTH) {
             refuse(ctx, form, "Enter a reason of 1 to " + MAX_REASON_LENGTH + " characters for the audit log.");
             return;
@@ -87,18 +88,13 @@ public final class ActionPage {
      * namespace. This prevents users from adding events to other tenants' audit logs.
      */
     private static String visibleNamespace(Viewer viewer, String namespace) {
-        return viewer.backend().namespace(namespace).isPresent() ? namespace : "";
+        return viewer.backend().summary(namespace).isPresent() ? namespace : "";
     }
 
     /** Shows the form again with a validation error. */
     void refuse(Context ctx, ActionForm form, String message) {
         ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-        show(ctx, form.withRefusal(reason(ctx), message));
-    }
-
-    private static String reason(Context ctx) {
-        String input = ctx.formParam("reason");
-        return input == null ? "" : input.strip();
+        show(ctx, form.withRefusal(Parameters.formValue(ctx, "reason"), message));
     }
 
     /** The zero-width joiner and non-joiner are allowed, because Persian and Indic scripts need them. */

@@ -2,7 +2,6 @@ package io.rollcall.adminui.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
@@ -106,10 +105,6 @@ public final class ActionPages {
     }
 
     private static NamespaceSummary namespace(Context ctx) {
-        return Viewer.of(ctx)
-                .backend()
-                .namespace(ctx.pathParam("name"))
-                .orElseThrow(() -> new NotFoundResponse("Namespace not found."))
-                .summary();
+        return Viewer.of(ctx).summary(ctx.pathParam("name"));
     }
 }

@@ -48,8 +48,8 @@ public final class BlockPages {
     }
 
     private void block(Context ctx) {
-        String member = formValue(ctx, MEMBER);
-        String serial = formValue(ctx, SERIAL);
+        String member = Parameters.formValue(ctx, MEMBER);
+        String serial = Parameters.formValue(ctx, SERIAL);
         ActionForm form = blockForm(member, serial);
         MemberCertificate certificate;
         try {
@@ -69,11 +69,6 @@ public final class BlockPages {
 
     private static UserAction action(String name, MemberCertificate certificate) {
         return new UserAction(name, certificate.namespace(), certificate.description());
-    }
-
-    private static String formValue(Context ctx, String field) {
-        String value = ctx.formParam(field);
-        return value == null ? "" : value.strip();
     }
 
     private static ActionForm blockForm(String member, String serial) {

@@ -9,6 +9,7 @@ import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.QuotaChange;
@@ -32,8 +33,7 @@ public final class QuotaPages {
         routes.get(QUOTA_PATH + "/change", ctx -> page.show(ctx, changeForm(ctx, requestedQuota(ctx), "")));
         routes.post(QUOTA_PATH + "/change", ctx -> {
             QuotaReport quota = requestedQuota(ctx);
-            String input = ctx.formParam(VALUE);
-            String value = input == null ? "" : input.strip();
+            String value = Parameters.formValue(ctx, VALUE);
             page.execute(
                     ctx,
                     changeForm(ctx, quota, value),

@@ -5,6 +5,7 @@ import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.events.EventRequests;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Instant;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class EventApi {
                     event.id().toString(),
                     event.line().isEmpty() ? null : event.line().getAsLong(),
                     event.time(),
-                    NamespaceJson.lowerCaseName(event.kind()),
+                    Parameters.enumValue(event.kind()),
                     event.namespace(),
                     event.descriptions(),
                     event.caller(),

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +47,7 @@ record HistoryJson(
     }
 
     private static List<Integer> list(Samples samples) {
-        return IntStream.range(0, samples.size()).map(samples::get).boxed().toList();
+        return samples.stream().boxed().toList();
     }
 
     private static List<@Nullable Double> seconds(Samples millis) {

@@ -1,11 +1,11 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.connect.JoinProgress;
 import io.rollcall.adminui.connect.JoinStep;
 import io.rollcall.adminui.nodes.NodePage;
 import io.rollcall.adminui.nodes.NodeProblem;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class JoinApi {
                 ctx -> ctx.json(JoinProgress.of(
                                 Viewer.of(ctx).backend(), ctx.pathParam("name"), NodePage.id(ctx), clock.instant())
                         .map(Steps::of)
-                        .orElseThrow(() -> new NotFoundResponse("Namespace not found."))));
+                        .orElseThrow(Viewer::noSuchNamespace)));
     }
 
     record Steps(boolean connected, List<Step> steps) {
@@ -49,7 +49,7 @@ public final class JoinApi {
         static Step of(JoinStep step) {
             return new Step(
                     step.name(),
-                    NamespaceJson.lowerCaseName(step.state()),
+                    Parameters.enumValue(step.state()),
                     step.problem().map(NodeProblem::summary).orElse(step.detail()),
                     step.problem().map(NodeProblem::remedy).orElse(""),
                     step.problem()

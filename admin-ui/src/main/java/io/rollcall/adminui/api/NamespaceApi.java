@@ -108,10 +108,7 @@ public final class NamespaceApi {
     }
 
     private static NamespaceDetail requestedNamespace(Context ctx) {
-        return Viewer.of(ctx)
-                .backend()
-                .namespace(ctx.pathParam("name"))
-                .orElseThrow(() -> new NotFoundResponse("Namespace not found."));
+        return Viewer.of(ctx).namespace(ctx.pathParam("name"));
     }
 
     private static double seconds(Duration duration) {

@@ -2,6 +2,7 @@ package io.rollcall.adminui.api;
 
 import io.rollcall.adminui.ConsoleBackend.LeaderClaim;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.page.Parameters;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ record NodeJson(
                 node.host(),
                 node.port(),
                 node.capabilities(),
-                NamespaceJson.lowerCaseName(node.state()),
+                Parameters.enumValue(node.state()),
                 node.lastSeen(),
                 node.joinedAt(),
                 new TreeMap<>(node.metadata()),

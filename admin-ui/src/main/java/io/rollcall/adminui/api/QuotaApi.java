@@ -1,7 +1,6 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.QuotaChange;
@@ -19,7 +18,7 @@ public final class QuotaApi {
             String name = ctx.pathParam("name");
             List<QuotaReport> quotas = Viewer.of(ctx).backend().reports().quotas(name);
             if (quotas.isEmpty()) {
-                throw new NotFoundResponse("Namespace not found.");
+                throw Viewer.noSuchNamespace();
             }
             ctx.json(new Quotas(name, quotas.stream().map(Quota::of).toList()));
         });

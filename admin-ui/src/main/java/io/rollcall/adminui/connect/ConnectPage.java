@@ -1,7 +1,6 @@
 package io.rollcall.adminui.connect;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.page.Pages;
@@ -44,7 +43,7 @@ public final class ConnectPage {
                                 requestedNamespace.isEmpty() ? namespaces.get(0) : requestedNamespace,
                                 node,
                                 clock.instant())
-                        .orElseThrow(() -> new NotFoundResponse("Namespace not found."));
+                        .orElseThrow(Viewer::noSuchNamespace);
         ConnectModel model = new ConnectModel(namespaces, progress, language, backend.gateway(), clock.instant());
         return new View(
                 "Connect a node",

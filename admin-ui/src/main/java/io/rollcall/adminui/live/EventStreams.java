@@ -2,7 +2,6 @@ package io.rollcall.adminui.live;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.viewer.Viewer;
 import java.io.IOException;
 import java.util.Optional;
@@ -25,7 +24,7 @@ public final class EventStreams {
         routes.get("/api/v1/namespaces/{name}/events", ctx -> {
             String name = ctx.pathParam("name");
             if (Viewer.of(ctx).backend().summary(name).isEmpty()) {
-                throw new NotFoundResponse("Namespace not found.");
+                throw Viewer.noSuchNamespace();
             }
             open(ctx, Optional.of(name));
         });

@@ -145,15 +145,11 @@ public record HourCharts(
     }
 
     public String joined() {
-        return Formats.number(sum(history.joined()));
+        return Formats.number(history.joined().stream().asLongStream().sum());
     }
 
     public String left() {
-        return Formats.number(sum(history.left()));
-    }
-
-    private static long sum(Samples samples) {
-        return IntStream.range(0, samples.size()).mapToLong(samples::get).sum();
+        return Formats.number(history.left().stream().asLongStream().sum());
     }
 
     public TermChart terms() {

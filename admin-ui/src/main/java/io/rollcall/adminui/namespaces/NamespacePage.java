@@ -1,7 +1,6 @@
 package io.rollcall.adminui.namespaces;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
@@ -46,8 +45,7 @@ public final class NamespacePage {
 
     private View view(Viewer viewer, String name, NodeQuery query) {
         ConsoleBackend backend = viewer.backend();
-        NamespaceDetail detail =
-                backend.namespace(name).orElseThrow(() -> new NotFoundResponse("Namespace not found."));
+        NamespaceDetail detail = viewer.namespace(name);
         String events = "/api/v1/namespaces/" + name + "/events";
         OverviewBackend overview = backend.overview();
         GatewayView gateway = backend.gateway();

@@ -38,8 +38,7 @@ public final class NamespacesPage {
                 new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString()),
                 List.of(
                         // The filter form is separate from the list and the form's HTML never changes, so a refresh
-                        // does not
-                        // replace the form or discard what the user has typed.
+                        // does not replace the form or discard what the user has typed.
                         new Part("namespaces-filter", "namespaces/filter.jte", query),
                         new Part("namespaces-list", "namespaces/list.jte", model)));
     }

@@ -1,8 +1,6 @@
 package io.rollcall.adminui.namespaces;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
@@ -24,19 +22,16 @@ public final class QuotasPage {
     }
 
     private static View view(Viewer viewer, String name) {
-        ConsoleBackend backend = viewer.backend();
-        long revision = backend.namespace(name)
-                .orElseThrow(() -> new NotFoundResponse("Namespace not found."))
-                .summary()
-                .revision();
         return new View(
                 "Quotas of " + name,
                 "ns:" + name,
                 "/api/v1/namespaces/" + name + "/events",
-                revision,
+                viewer.summary(name).revision(),
                 new ApiEquivalent("/api/v1/namespaces/" + name + "/quotas"),
                 "namespace/quotas.jte",
                 new QuotasModel(
-                        name, backend.reports().quotas(name), viewer.access().canChangeQuotas()));
+                        name,
+                        viewer.backend().reports().quotas(name),
+                        viewer.access().canChangeQuotas()));
     }
 }

@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.page.Navigation;
 import io.rollcall.adminui.viewer.Viewer;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -19,37 +18,23 @@ import java.util.regex.Pattern;
 public final class SearchPage {
     private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*([0-9]{1,10})");
 
-    private static final String NODE_PAGE = "/namespaces/{name}/nodes/{id}";
-
-    private final Navigation navigation;
-
-    public SearchPage(Navigation navigation) {
-        this.navigation = navigation;
-    }
-
     public void register(RoutesConfig routes) {
         routes.get("/search", ctx -> ctx.redirect(target(ctx), HttpStatus.SEE_OTHER));
     }
 
-    private String target(Context ctx) {
+    private static String target(Context ctx) {
         String text = ctx.queryParamAsClass("q", String.class)
                 .getOrDefault("")
                 .strip()
                 .toLowerCase(Locale.ROOT);
         ConsoleBackend backend = Viewer.of(ctx).backend();
-        if (isNamespace(backend, text)) {
+        if (backend.summary(text).isPresent()) {
             return "/namespaces/" + text;
         }
         Matcher node = NODE.matcher(text);
-        if (node.matches() && isNamespace(backend, node.group(1))) {
-            String namespace = "/namespaces/" + node.group(1);
-            return navigation.hasRoute(NODE_PAGE) ? namespace + "/nodes/" + node.group(2) : namespace;
+        if (node.matches() && backend.summary(node.group(1)).isPresent()) {
+            return "/namespaces/" + node.group(1) + "/nodes/" + node.group(2);
         }
         return "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
-    }
-
-    private static boolean isNamespace(ConsoleBackend backend, String name) {
-        return backend.namespaces().stream()
-                .anyMatch(namespace -> namespace.name().equals(name));
     }
 }

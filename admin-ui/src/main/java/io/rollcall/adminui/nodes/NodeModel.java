@@ -26,7 +26,6 @@ import java.util.TreeMap;
  * @param problem the reason why the node is not working, if any
  * @param refusal the most recent event in which the gateway refused the node
  * @param events the node's events, newest first
- * @param mayRemove whether the signed-in user may remove the node
  * @param blocks the node's blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
  * @param now the time of rendering
@@ -39,7 +38,6 @@ public record NodeModel(
         Optional<NodeProblem> problem,
         Optional<GatewayEvent> refusal,
         List<GatewayEvent> events,
-        boolean mayRemove,
         List<CertificateBlock> blocks,
         Access access,
         GatewayView gateway,
@@ -48,6 +46,10 @@ public record NodeModel(
     /** Returns the URL of the page on which an administrator can block one of this node's certificates. */
     public String blockUrl(CertificateView certificate) {
         return CertificateLinks.block(member(namespace, id), certificate.serial());
+    }
+
+    public boolean mayRemove() {
+        return access.allows(Role.OPERATOR, namespace);
     }
 
     public boolean mayBlock() {

@@ -10,7 +10,6 @@ import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
-import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
@@ -70,7 +69,6 @@ public final class NodePage {
                 backend.reports().events(nodeEvents.ofKind(EventKind.REFUSAL)).events().stream()
                         .findFirst(),
                 events,
-                viewer.access().allows(Role.OPERATOR, namespace),
                 backend.admission().blocks().stream()
                         .filter(block -> block.certificate().member().equals(NodeModel.member(namespace, id)))
                         .toList(),

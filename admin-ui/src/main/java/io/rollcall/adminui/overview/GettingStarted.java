@@ -5,6 +5,5 @@ package io.rollcall.adminui.overview;
  *
  * @param isVisible whether to show the card, which is the case until a node has registered
  * @param address the address to which nodes connect
- * @param hasConnectPage whether the console serves the "Connect a node" page
  */
-public record GettingStarted(boolean isVisible, String address, boolean hasConnectPage) {}
+public record GettingStarted(boolean isVisible, String address) {}

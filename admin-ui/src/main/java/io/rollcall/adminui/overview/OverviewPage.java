@@ -9,7 +9,6 @@ import io.rollcall.adminui.OverviewBackend;
 import io.rollcall.adminui.fleet.FleetMap;
 import io.rollcall.adminui.namespaces.NamespaceOrder;
 import io.rollcall.adminui.page.ApiEquivalent;
-import io.rollcall.adminui.page.Navigation;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Part;
 import io.rollcall.adminui.page.View;
@@ -18,7 +17,6 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -27,12 +25,10 @@ import java.util.TreeMap;
  */
 public final class OverviewPage {
 
-    private final Navigation navigation;
     private final Pages pages;
     private final Clock clock;
 
-    public OverviewPage(Navigation navigation, Pages pages, Clock clock) {
-        this.navigation = navigation;
+    public OverviewPage(Pages pages, Clock clock) {
         this.pages = pages;
         this.clock = clock;
     }
@@ -65,13 +61,9 @@ public final class OverviewPage {
                 List.of(
                         new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
                         new Part("overview-totals", "overview/totals.jte", totals),
-                        new Part(
-                                "overview-next",
-                                "overview/next.jte",
-                                new GettingStarted(isEmpty, gateway.address(), navigation.hasRoute("/connect"))),
+                        new Part("overview-next", "overview/next.jte", new GettingStarted(isEmpty, gateway.address())),
                         // A refresh never replaces the container of the node grid. A refresh replaces only the data in
-                        // the
-                        // "overview-cells" element, which fleet.js then draws into the container.
+                        // the "overview-cells" element, which fleet.js then draws into the container.
                         new Part("overview-map", "overview/map.jte", !isEmpty),
                         new Part(
                                 "overview-cells",
@@ -90,8 +82,7 @@ public final class OverviewPage {
             List<NamespaceSummary> namespaces, OverviewBackend overview) {
         Map<String, NamespaceHistory> histories = new TreeMap<>();
         for (NamespaceSummary namespace : namespaces) {
-            Optional<NamespaceHistory> history = overview.history(namespace.name());
-            history.ifPresent(found -> histories.put(namespace.name(), found));
+            overview.history(namespace.name()).ifPresent(found -> histories.put(namespace.name(), found));
         }
         return histories;
     }

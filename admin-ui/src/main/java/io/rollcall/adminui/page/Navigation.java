@@ -1,9 +1,8 @@
 package io.rollcall.adminui.page;
 
 import java.util.List;
-import java.util.Set;
 
-/** The console's main pages, in navigation order. Only pages that have a registered route are shown. */
+/** The console's main pages, in navigation order. */
 public final class Navigation {
     private static final List<Entry> ALL = List.of(
             new Entry("overview", "/", "Overview"),
@@ -14,7 +13,7 @@ public final class Navigation {
             new Entry("connect", "/connect", "Connect a node"),
             new Entry("account", "/account", "Account"));
 
-    private volatile Set<String> paths = Set.of();
+    private Navigation() {}
 
     /**
      * A link in the navigation bar.
@@ -31,17 +30,10 @@ public final class Navigation {
         }
     }
 
-    /** Records which routes the server has registered. Navigation entries without a route are hidden. */
-    public void setRoutes(Set<String> routePaths) {
-        paths = Set.copyOf(routePaths);
-    }
-
-    /** Returns whether there is a route with this path. */
-    public boolean hasRoute(String path) {
-        return paths.contains(path);
-    }
-
-    List<Entry> entries() {
-        return ALL.stream().filter(entry -> hasRoute(entry.path())).toList();
+    /** Returns the entries to show. Only a member of a gateway cluster has the Gateways page. */
+    static List<Entry> entries(boolean isClustered) {
+        return ALL.stream()
+                .filter(entry -> isClustered || !entry.key().equals("gateways"))
+                .toList();
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
  * @param active the key of the navigation entry to highlight for the current page
  */
 public record NavigationModel(List<Navigation.Entry> entries, String active, int namespaces, long nodes) {
-    static NavigationModel of(Navigation navigation, String active, List<NamespaceSummary> namespaces) {
+    static NavigationModel of(List<Navigation.Entry> entries, String active, List<NamespaceSummary> namespaces) {
         long nodes = namespaces.stream().mapToLong(NamespaceSummary::nodes).sum();
-        return new NavigationModel(navigation.entries(), active, namespaces.size(), nodes);
+        return new NavigationModel(entries, active, namespaces.size(), nodes);
     }
 }

@@ -9,6 +9,7 @@ import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -22,16 +23,16 @@ public final class Pages {
     private final TemplateEngine templates = TemplateEngine.createPrecompiled(
             null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.adminui.jte");
     private final Assets assets;
-    private final Navigation navigation;
+    private final List<Navigation.Entry> navigation;
     private final RefreshHandler refreshes;
 
     /**
      * @param tick returns a number that increases whenever the pages of users with the given roles need to refresh.
      *     Each increase invalidates the cached renderings.
      */
-    public Pages(Assets assets, Navigation navigation, ToLongFunction<Access> tick) {
+    public Pages(Assets assets, boolean isClustered, ToLongFunction<Access> tick) {
         this.assets = assets;
-        this.navigation = navigation;
+        this.navigation = Navigation.entries(isClustered);
         this.refreshes = new RefreshHandler(tick);
     }
 
@@ -45,21 +46,13 @@ public final class Pages {
         } else {
             View page = view.get();
             RenderedView rendered = render(Viewer.of(ctx).backend(), page);
-            PageLayout layout = layout(ctx, page.title(), page.active(), page.events());
-            html(
-                    ctx,
-                    "layout.jte",
-                    Map.of(
-                            "layout",
-                            layout,
-                            "navigation",
-                            rendered.navigation().content(),
-                            "revision",
-                            rendered.revision().content(),
-                            "api",
-                            rendered.api().content(),
-                            "content",
-                            rendered.content()));
+            Map<String, Object> parameters = new HashMap<>();
+            parameters.put("layout", layout(ctx, page.title(), page.active(), page.events()));
+            parameters.put("navigation", rendered.navigation().content());
+            parameters.put("revision", rendered.revision().content());
+            parameters.put("api", rendered.api().content());
+            parameters.put("content", rendered.content());
+            ctx.html(render("layout.jte", parameters));
         }
     }
 
@@ -75,13 +68,13 @@ public final class Pages {
     public void renderStatic(Context ctx, String title, ApiEquivalent api, String template, Object model) {
         Map<String, Object> parameters = staticPage(ctx, title, "account", template, model);
         parameters.put("api", api(Viewer.of(ctx).backend(), api).content());
-        html(ctx, "layout.jte", parameters);
+        ctx.html(render("layout.jte", parameters));
     }
 
     /** Renders a page without the navigation bar, for users who are not signed in. */
     public void renderPlain(Context ctx, String title, String template, Object model) {
         Content content = output -> templates.render(template, model, output);
-        html(ctx, "plain.jte", Map.of("title", title, "assets", assets, "content", content));
+        ctx.html(render("plain.jte", Map.of("title", title, "assets", assets, "content", content)));
     }
 
     void renderError(Context ctx, ErrorReport report) {
@@ -97,7 +90,7 @@ public final class Pages {
      * highlight.
      */
     public void renderStatic(Context ctx, String title, String active, String template, Object model) {
-        html(ctx, "layout.jte", staticPage(ctx, title, active, template, model));
+        ctx.html(render("layout.jte", staticPage(ctx, title, active, template, model)));
     }
 
     /**
@@ -132,15 +125,16 @@ public final class Pages {
     }
 
     private RenderedPart api(ConsoleBackend backend, ApiEquivalent api) {
-        StringOutput output = new StringOutput();
-        templates.render("part/api.jte", Map.<String, Object>of("api", api, "gateway", backend.gateway()), output);
-        return RenderedPart.of("api-commands", output.toString().strip());
+        return RenderedPart.of(
+                "api-commands",
+                render("part/api.jte", Map.of("api", api, "gateway", backend.gateway()))
+                        .strip());
     }
 
-    private void html(Context ctx, String template, Map<String, Object> parameters) {
+    private String render(String template, Map<String, Object> parameters) {
         StringOutput output = new StringOutput();
         templates.render(template, parameters, output);
-        ctx.html(output.toString());
+        return output.toString();
     }
 
     private PageLayout layout(Context ctx, String title, String active, String events) {

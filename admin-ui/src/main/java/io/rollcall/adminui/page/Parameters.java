@@ -4,6 +4,7 @@ import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -50,6 +51,11 @@ public final class Parameters {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
+    /** Returns a field of a submitted form without surrounding whitespace, or an empty string if it is absent. */
+    public static String formValue(Context ctx, String field) {
+        return Objects.requireNonNullElse(ctx.formParam(field), "").strip();
+    }
+
     public boolean flag(String name) {
         String value = text(name);
         if (!value.isEmpty() && !value.equals("true") && !value.equals("false")) {
@@ -59,16 +65,12 @@ public final class Parameters {
     }
 
     public int number(String name, int defaultValue, int min, int max) {
-        return (int) number(name, (long) defaultValue, min, max);
-    }
-
-    public long number(String name, long defaultValue, long min, long max) {
         String value = text(name);
         if (value.isEmpty()) {
             return defaultValue;
         }
         try {
-            long number = Long.parseLong(value);
+            int number = Integer.parseInt(value);
             if (number >= min && number <= max) {
                 return number;
             }

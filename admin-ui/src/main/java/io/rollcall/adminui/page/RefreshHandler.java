@@ -85,9 +85,8 @@ final class RefreshHandler {
         if (accepted != null && accepted.contains("gzip")) {
             ResponseKey responseKey = new ResponseKey(
                     renderKey, changed.stream().map(RenderedPart::hash).toList());
-            ctx.header(
-                    Header.CONTENT_ENCODING,
-                    "gzip"); // Setting this header stops Javalin from compressing the body again.
+            // Setting this header stops Javalin from compressing the body again.
+            ctx.header(Header.CONTENT_ENCODING, "gzip");
             ctx.result(compressed.get(responseKey, key -> gzip(RenderedPart.replacements(changed))));
         } else {
             ctx.result(RenderedPart.replacements(changed));

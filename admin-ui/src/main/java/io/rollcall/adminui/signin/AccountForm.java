@@ -7,14 +7,7 @@ package io.rollcall.adminui.signin;
  * @param access a description of the user's roles and their namespaces
  * @param canManageAccounts whether to link to the accounts and API tokens pages
  * @param hasPassword whether the user signs in with a console password instead of through the OIDC provider
- * @param minPasswordLength the minimum length of a password
  * @param refusal the reason why the password change was refused, or empty if there is no error
  */
 public record AccountForm(
-        String user,
-        String csrf,
-        String access,
-        boolean canManageAccounts,
-        boolean hasPassword,
-        int minPasswordLength,
-        String refusal) {}
+        String user, String csrf, String access, boolean canManageAccounts, boolean hasPassword, String refusal) {}

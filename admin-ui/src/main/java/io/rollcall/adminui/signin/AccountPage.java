@@ -74,25 +74,18 @@ public final class AccountPage {
      * account. Returns an error message, or empty if the password is correct.
      */
     private Optional<String> checkCurrentPassword(Context ctx, Session session) {
+        String address = ctx.req().getRemoteAddr();
         // Rate-limit password attempts per session instead of per IP address, so that an attacker with a stolen session
         // cannot bypass the limit by using many addresses. A limit per account would let that attacker prevent the
         // user from changing the password.
         Optional<Duration> wait = failures.attempt(session.id());
         if (wait.isPresent()) {
-            audit.actionRefused(
-                    session.user(),
-                    ctx.req().getRemoteAddr(),
-                    UserAction.CHANGE_PASSWORD,
-                    RefusalReason.TOO_MANY_ATTEMPTS);
+            audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
             return Optional.of("Too many wrong passwords. Try again in " + Formats.duration(wait.get()) + ".");
         }
         String current = Objects.requireNonNullElse(ctx.formParam("password"), "");
         if (accounts.verify(session.user(), current, true).isEmpty()) {
-            audit.actionRefused(
-                    session.user(),
-                    ctx.req().getRemoteAddr(),
-                    UserAction.CHANGE_PASSWORD,
-                    RefusalReason.WRONG_PASSWORD);
+            audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
             return Optional.of("The current password is wrong.");
         }
         failures.refund(session.id(), 1);
@@ -111,7 +104,6 @@ public final class AccountPage {
                         session.access().describe(),
                         session.access().canManageAccounts(),
                         session.hasPassword(),
-                        Accounts.MIN_PASSWORD_LENGTH,
                         refusal));
     }
 }

@@ -92,7 +92,7 @@ public final class AuthFilter {
             return;
         }
         if (session.isEmpty()) {
-            requireSignIn(ctx);
+            redirectOrRefuse(ctx, SIGN_IN, "Sign in first.");
         } else if (unsafe && !constantTimeEquals(session.get().csrf(), ctx.formParam("csrf"))) {
             auditRefusal(ctx, session.get().user(), RefusalReason.CSRF_TOKEN_MISMATCH);
             throw new ForbiddenResponse(
@@ -131,10 +131,6 @@ public final class AuthFilter {
 
     private static boolean isFragment(Context ctx) {
         return "true".equals(ctx.header("HX-Request"));
-    }
-
-    private static void requireSignIn(Context ctx) {
-        redirectOrRefuse(ctx, SIGN_IN, "Sign in first.");
     }
 
     /**

@@ -5,7 +5,6 @@ package io.rollcall.adminui.signin;
  *
  * @param csrf the session's CSRF token
  * @param next the page to open afterwards
- * @param minPasswordLength the minimum length of a password
  * @param refusal the reason why the last attempt was refused, or empty if there is no error
  */
-public record PasswordForm(String user, String csrf, String next, int minPasswordLength, String refusal) {}
+public record PasswordForm(String user, String csrf, String next, String refusal) {}

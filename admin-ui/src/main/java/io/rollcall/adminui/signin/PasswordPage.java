@@ -74,6 +74,6 @@ public final class PasswordPage {
                 ctx,
                 "Choose a password",
                 "password.jte",
-                new PasswordForm(session.user(), session.csrf(), next, Accounts.MIN_PASSWORD_LENGTH, refusal));
+                new PasswordForm(session.user(), session.csrf(), next, refusal));
     }
 }

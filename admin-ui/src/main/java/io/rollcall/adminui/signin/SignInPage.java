@@ -11,12 +11,13 @@ import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.PasswordHasher;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.signin.SignInLimiter.Client;
 import io.rollcall.https.ClientNetwork;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,12 +64,12 @@ public final class SignInPage {
             ctx.redirect(next, HttpStatus.SEE_OTHER);
             return;
         }
-        show(ctx, new SignInForm(next, "", "", isOidcEnabled));
+        show(ctx, next, "", "");
     }
 
     private void signIn(Context ctx) {
-        String user = normalizeName(ctx.formParam("user"));
-        String password = nullToEmpty(ctx.formParam("password"));
+        String user = normalizeName(Parameters.formValue(ctx, "user"));
+        String password = Objects.requireNonNullElse(ctx.formParam("password"), "");
         String next = NextPage.sanitize(ctx.formParam("next"));
         // Use the socket's address, because clients can forge headers such as X-Forwarded-For.
         String address = ctx.req().getRemoteAddr();
@@ -78,7 +79,10 @@ public final class SignInPage {
         Optional<Duration> wait = limiter.attempt(client);
         if (wait.isPresent()) {
             audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_MANY_ATTEMPTS);
-            refuseRateLimited(ctx, new SignInForm(next, user, "", isOidcEnabled), wait.get());
+            long seconds = FailureCounter.seconds(wait.get());
+            ctx.status(HttpStatus.TOO_MANY_REQUESTS).header("Retry-After", Long.toString(seconds));
+            String delay = Formats.duration(Duration.ofSeconds(seconds));
+            show(ctx, next, user, "Too many failed sign-ins. Try again in " + delay + ".");
             return;
         }
         Optional<Account> account;
@@ -88,19 +92,13 @@ public final class SignInPage {
             limiter.refund(client);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_BUSY);
             ctx.status(HttpStatus.SERVICE_UNAVAILABLE).header("Retry-After", "5");
-            show(
-                    ctx,
-                    new SignInForm(
-                            next,
-                            user,
-                            "Too many sign-ins are in progress. Try again in a few seconds.",
-                            isOidcEnabled));
+            show(ctx, next, user, "Too many sign-ins are in progress. Try again in a few seconds.");
             return;
         }
         if (account.filter(accounts::isPasswordExpired).isPresent()) {
             audit.signInRefused(user, address, RefusalReason.PASSWORD_EXPIRED);
             ctx.status(HttpStatus.UNAUTHORIZED);
-            show(ctx, new SignInForm(next, user, PASSWORD_EXPIRED, isOidcEnabled));
+            show(ctx, next, user, PASSWORD_EXPIRED);
             return;
         }
         Optional<String> cookie = account.flatMap(sessions::begin);
@@ -108,7 +106,7 @@ public final class SignInPage {
             log.warn("Refused a console sign-in from {}: wrong user name or password", address);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
             ctx.status(HttpStatus.UNAUTHORIZED);
-            show(ctx, new SignInForm(next, user, "User name or password is wrong.", isOidcEnabled));
+            show(ctx, next, user, "User name or password is wrong.");
             return;
         }
         limiter.succeeded(client);
@@ -119,14 +117,6 @@ public final class SignInPage {
         ctx.redirect(
                 account.get().hasOneTimePassword() ? NextPage.withNext(PasswordPage.PATH, next) : next,
                 HttpStatus.SEE_OTHER);
-    }
-
-    private void refuseRateLimited(Context ctx, SignInForm form, Duration wait) {
-        long seconds = FailureCounter.seconds(wait);
-        ctx.status(HttpStatus.TOO_MANY_REQUESTS).header("Retry-After", Long.toString(seconds));
-        String refusal =
-                "Too many failed sign-ins. Try again in " + Formats.duration(Duration.ofSeconds(seconds)) + ".";
-        show(ctx, new SignInForm(form.next(), form.user(), refusal, isOidcEnabled));
     }
 
     private void signOut(Context ctx) {
@@ -142,12 +132,8 @@ public final class SignInPage {
                         () -> ctx.redirect(AuthFilter.SIGN_IN, HttpStatus.SEE_OTHER));
     }
 
-    private void show(Context ctx, SignInForm form) {
-        pages.renderPlain(ctx, "Sign in", "signin.jte", form);
-    }
-
-    private static String nullToEmpty(@Nullable String value) {
-        return value == null ? "" : value;
+    private void show(Context ctx, String next, String user, String refusal) {
+        pages.renderPlain(ctx, "Sign in", "signin.jte", new SignInForm(next, user, refusal, isOidcEnabled));
     }
 
     /**
@@ -158,8 +144,8 @@ public final class SignInPage {
         return accounts.find(user).map(Account::name).orElse("");
     }
 
-    private static String normalizeName(@Nullable String name) {
-        String value = nullToEmpty(name).strip().toLowerCase(Locale.ROOT);
+    private static String normalizeName(String name) {
+        String value = name.toLowerCase(Locale.ROOT);
         return value.substring(0, Math.min(value.length(), MAX_NAME_LENGTH));
     }
 }

@@ -1,7 +1,10 @@
 package io.rollcall.adminui.viewer;
 
 import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
+import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -40,6 +43,20 @@ public record Viewer(String name, Access access, ConsoleBackend backend, Boolean
             throw new IllegalStateException("no authenticated user or API client is attached to this request");
         }
         return viewer;
+    }
+
+    /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */
+    public NamespaceDetail namespace(String namespace) {
+        return backend.namespace(namespace).orElseThrow(Viewer::noSuchNamespace);
+    }
+
+    /** Like {@link #namespace}, but omits the nodes. */
+    public NamespaceSummary summary(String namespace) {
+        return backend.summary(namespace).orElseThrow(Viewer::noSuchNamespace);
+    }
+
+    public static NotFoundResponse noSuchNamespace() {
+        return new NotFoundResponse("Namespace not found.");
     }
 
     /** Attaches this viewer to the request. */

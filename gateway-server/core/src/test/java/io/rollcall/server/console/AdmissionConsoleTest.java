@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AdmissionConsoleTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NodeCaller NODE = new NodeCaller(ALPHA, NodeId.of(7));
-    private static final Actor ANA = new Actor("ana", "10.4.7.2");
+    private static final Actor ANA = new Actor("ana", "10.4.7.2", List.of());
     private static final MemberCertificate CERTIFICATE = new MemberCertificate("alpha/node/7", "1F:2E");
 
     @TempDir

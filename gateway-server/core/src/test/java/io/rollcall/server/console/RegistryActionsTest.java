@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests administrator actions against a real registry in which nodes 1 and 2 are live. */
 class RegistryActionsTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final Actor ANA = new Actor("ana", "10.4.7.2");
+    private static final Actor ANA = new Actor("ana", "10.4.7.2", List.of());
 
     private final List<CallIdentity> auditedIdentities = new ArrayList<>();
     private Registry registry;

@@ -2,10 +2,9 @@ package io.rollcall.systemtests.console;
 
 import io.rollcall.adminui.AdminConsole;
 import io.rollcall.adminui.AdminConsole.Settings;
-import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.Subscription;
-import io.rollcall.adminui.ThreadMonitor;
+import io.rollcall.adminui.TestConsoles;
 import io.rollcall.server.ops.health.HealthProbes;
 import io.rollcall.server.ops.metrics.MetricsEndpoint;
 import io.rollcall.server.ops.metrics.ScrapeToken;
@@ -48,14 +47,12 @@ final class ConsoleRoutes {
         Files.createDirectories(scratch);
         Path identity = gateway.certs().dir().resolve("gateway");
         Settings settings =
-                new Settings("localhost", 0, identity.resolve("cert.pem"), identity.resolve("key.pem"), scratch);
+                TestConsoles.settings(0, identity.resolve("cert.pem"), identity.resolve("key.pem"), scratch);
         try (SqliteConsoleStore store = SqliteConsoleStore.open(scratch);
-                AdminConsole console = AdminConsole.start(
+                AdminConsole console = TestConsoles.start(
                         settings,
                         store,
                         stubBackend(),
-                        ConsoleAudit.NONE,
-                        ThreadMonitor.NONE,
                         apiTokens -> List.of(
                                 new HealthProbes(() -> true, () -> true),
                                 new MetricsEndpoint(

@@ -189,7 +189,7 @@ class PageWalkIT extends ChromiumIT {
                 })
                 .toList());
         SampleEvents.fill(fixture.backend.reports(), name);
-        Actor ana = new Actor("ana", "10.4.7.2");
+        Actor ana = new Actor("ana", "10.4.7.2", List.of());
         fixture.backend
                 .admission()
                 .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "the disk was stolen");

@@ -1,7 +1,6 @@
 package io.rollcall.server.console.history;
 
 import io.rollcall.adminui.NamespaceHistory;
-import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -66,14 +65,10 @@ final class NamespaceHour {
     private void addLeaders(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             if (entry.change() instanceof Change.LeaderChanged changed) {
-                add(changed.leader());
+                leaders.add(changed.leader());
+                snapshot = null;
             }
         }
-    }
-
-    private void add(LeaderRegister register) {
-        leaders.add(register);
-        snapshot = null;
     }
 
     /**
