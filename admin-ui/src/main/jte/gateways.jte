@@ -12,7 +12,7 @@
     <table class="table stack">
         <thead><tr><th scope="col">Address</th><th scope="col" class="right">Owns</th><th scope="col">Console</th><th scope="col">Version</th><th scope="col" class="right">Uptime</th><th scope="col" class="right">Lag</th><th scope="col" class="right">Last seen</th></tr></thead>
         <tbody>
-        @for(var member : model.gateways())
+        @for(var member : model.cluster().gateways())
         <tr data-gateway="${member.id()}">
 <th scope="row"><code>${member.nodeAddress()}</code>@if(member.isSelf()) <span class="muted">this gateway</span>@endif</th>
 <td data-label="Owns" class="right num">${Formats.count(member.ownedNamespaces().size(), "namespace", "namespaces")}</td>

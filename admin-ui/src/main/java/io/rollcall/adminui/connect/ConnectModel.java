@@ -2,11 +2,11 @@ package io.rollcall.adminui.connect;
 
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.page.ApiEquivalent;
+import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.QueryString;
 import io.rollcall.adminui.page.ShellCommand;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The model of the "Connect a node" page.
@@ -44,7 +44,7 @@ public record ConnectModel(
                 + new QueryString()
                         .with("namespace", namespace())
                         .with("node", Integer.toString(node()))
-                        .with("language", other.name().toLowerCase(Locale.ROOT));
+                        .with("language", Parameters.enumValue(other));
     }
 
     /**

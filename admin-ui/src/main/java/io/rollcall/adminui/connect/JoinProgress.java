@@ -1,7 +1,6 @@
 package io.rollcall.adminui.connect;
 
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.nodes.NodeDiagnosis;
 import java.time.Instant;
 import java.util.List;
@@ -11,11 +10,9 @@ import java.util.Optional;
 public record JoinProgress(String namespace, int node, List<JoinStep> steps) {
     /** Returns a node's progress, or empty if the namespace does not exist. */
     public static Optional<JoinProgress> of(ConsoleBackend backend, String namespace, int node, Instant now) {
-        return backend.namespaces().stream()
-                .map(NamespaceSummary::name)
-                .filter(namespace::equals)
-                .findFirst()
-                .map(name -> new JoinProgress(name, node, JoinStep.of(new NodeDiagnosis(backend, name, node, now))));
+        return backend.summary(namespace)
+                .map(found -> new JoinProgress(
+                        namespace, node, JoinStep.of(new NodeDiagnosis(backend, namespace, node, now))));
     }
 
     public boolean hasFailed() {

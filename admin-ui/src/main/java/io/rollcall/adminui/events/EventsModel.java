@@ -12,9 +12,8 @@ import java.util.Optional;
  * The model of the event list.
  *
  * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
- * @param revision the sum of the revisions of all namespaces, which the browser uses to detect that the page is stale
  */
-public record EventsModel(EventQuery query, EventPage page, Optional<String> auditHead, long revision) {
+public record EventsModel(EventQuery query, EventPage page, Optional<String> auditHead) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new

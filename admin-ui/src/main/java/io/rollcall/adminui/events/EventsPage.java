@@ -37,28 +37,25 @@ public final class EventsPage {
 
     private View listView(ConsoleBackend backend, EventQuery query) {
         EventsModel model = new EventsModel(
-                query,
-                backend.reports().events(query),
-                backend.reports().auditHead(),
-                View.revision(backend.namespaces()));
+                query, backend.reports().events(query), backend.reports().auditHead());
         return new View(
                 "Events",
                 "events",
                 "/api/v1/events",
-                model.revision(),
+                View.revision(backend.namespaces()),
                 new ApiEquivalent("/api/v1/audit" + model.queryString()),
                 "events.jte",
                 model);
     }
 
     private View detailView(ConsoleBackend backend, GatewayEvent event) {
-        EventModel model = new EventModel(event, View.revision(backend.namespaces()), clock.instant());
+        EventModel model = new EventModel(event, clock.instant());
 
         return new View(
                 "Event",
                 "events",
                 "/api/v1/events",
-                model.revision(),
+                View.revision(backend.namespaces()),
                 new ApiEquivalent("/api/v1/audit/" + event.id()),
                 "event.jte",
                 model);

@@ -33,7 +33,6 @@ import java.util.TreeMap;
 public record NodeModel(
         String namespace,
         int id,
-        long revision,
         Optional<NodeReport> report,
         Optional<NodeProblem> problem,
         Optional<GatewayEvent> refusal,

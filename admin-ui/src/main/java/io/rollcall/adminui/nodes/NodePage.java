@@ -63,7 +63,6 @@ public final class NodePage {
         NodeModel model = new NodeModel(
                 namespace,
                 id,
-                report.map(NodeReport::namespaceRevision).orElse(0L),
                 report,
                 new NodeDiagnosis(backend, namespace, id, clock.instant()).problem(),
                 backend.reports().events(nodeEvents.ofKind(EventKind.REFUSAL)).events().stream()
@@ -79,7 +78,7 @@ public final class NodePage {
                 "Node " + id + " of " + namespace,
                 "ns:" + namespace,
                 "/api/v1/namespaces/" + namespace + "/events",
-                model.revision(),
+                report.map(NodeReport::namespaceRevision).orElse(0L),
                 model.api(),
                 "node.jte",
                 model);

@@ -125,10 +125,8 @@ public final class Pages {
     }
 
     private RenderedPart api(ConsoleBackend backend, ApiEquivalent api) {
-        return RenderedPart.of(
-                "api-commands",
-                render("part/api.jte", Map.of("api", api, "gateway", backend.gateway()))
-                        .strip());
+        String html = render("part/api.jte", Map.of("api", api, "gateway", backend.gateway()));
+        return RenderedPart.of("api-commands", html.strip());
     }
 
     private String render(String template, Map<String, Object> parameters) {

@@ -8,7 +8,6 @@ import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.records.CertificateBlock;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ import java.util.stream.Stream;
  * @param blocks the blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
  * @param reloads the reloads of configuration, certificate and key files, newest first
- * @param revision the sum of the revisions of all namespaces
  * @param now the time of rendering
  */
 public record SecurityModel(
@@ -32,7 +30,6 @@ public record SecurityModel(
         Access access,
         List<GatewayEvent> reloads,
         List<RefusedCallers> refused,
-        long revision,
         Instant now) {
     static final int MAX_BARS = 40;
     private static final int MAX_CALLERS = 4;
@@ -48,7 +45,6 @@ public record SecurityModel(
             List<GatewayEvent> reloads,
             List<RefusalCount> reasons,
             List<GatewayEvent> refusals,
-            long revision,
             Instant now) {
         List<CertificateValidity> first = credentials.subList(0, Math.min(MAX_BARS, credentials.size()));
         return new SecurityModel(
@@ -62,7 +58,6 @@ public record SecurityModel(
                                 reason, latest(refusals.stream().filter(event -> event.reason()
                                         .equals(reason.reason())))))
                         .toList(),
-                revision,
                 now);
     }
 
@@ -90,8 +85,7 @@ public record SecurityModel(
     private static List<GatewayEvent> latest(Stream<GatewayEvent> refusals) {
         Map<String, GatewayEvent> byCaller = new LinkedHashMap<>();
         refusals.forEach(event -> byCaller.putIfAbsent(event.caller() + " " + host(event.address()), event));
-        Collection<GatewayEvent> all = byCaller.values();
-        return all.stream().limit(MAX_CALLERS).toList();
+        return byCaller.values().stream().limit(MAX_CALLERS).toList();
     }
 
     /** Returns an address without its port, so that all connections from one host count as the same caller. */

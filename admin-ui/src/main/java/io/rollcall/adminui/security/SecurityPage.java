@@ -33,21 +33,19 @@ public final class SecurityPage {
 
     private View view(Viewer viewer) {
         ConsoleBackend backend = viewer.backend();
-        List<GatewayEvent> refusals = latest(backend, EventKind.REFUSAL, MAX_REFUSALS);
         SecurityModel model = SecurityModel.of(
                 backend.reports().credentials(),
                 backend.admission().blocks(),
                 viewer.access(),
                 latest(backend, EventKind.CONFIGURATION, MAX_RELOADS),
                 backend.reports().refusals(),
-                refusals,
-                View.revision(backend.namespaces()),
+                latest(backend, EventKind.REFUSAL, MAX_REFUSALS),
                 clock.instant());
         return new View(
                 "Security",
                 "security",
                 "/api/v1/events",
-                model.revision(),
+                View.revision(backend.namespaces()),
                 new ApiEquivalent("/api/v1/security"),
                 "security.jte",
                 model);
