@@ -8,7 +8,6 @@ import io.rollcall.server.api.httpsd.HttpSdPort;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.audit.Audit;
-import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.auth.Auth;
 import io.rollcall.server.auth.trust.CertificateBlocklist;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -49,7 +48,6 @@ import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.reload.Reloader;
 import io.rollcall.server.ops.reload.RestartCheck;
 import io.rollcall.server.ops.system.OpenFiles;
-import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.Watchdog;
 import io.rollcall.server.registry.LeaderClaims;
@@ -58,9 +56,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
-import io.rollcall.server.store.sqlite.LostDatabases;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
-import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.transport.CertificateReloader;
 import io.rollcall.server.transport.EventLoops;
 import io.rollcall.server.transport.GrpcEndpoint;
@@ -68,7 +64,6 @@ import io.rollcall.server.transport.TlsLibrary;
 import io.rollcall.server.watch.Feed;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,21 +198,11 @@ public final class Gateway implements AutoCloseable {
         serving = new ServingState(alarms);
         serving.checkExitOnOutOfMemory();
         watchdog = new Watchdog(dependencies.watchdogLimit(), serving);
-        LostDatabases.requireNone(config, dataDir);
-        // The embedded store's database also holds the audit log, so the store opens before the log.
-        Optional<SqliteStore> embedded = config.isEmbedded()
-                ? Optional.of(lifecycle.register(SqliteStore.open(dataDir, new SecureRandom())))
-                : Optional.empty();
-        AuditSettings auditSettings = new AuditSettings(
-                config.get(Setting.AUDIT_RETENTION),
-                config.get(Setting.AUDIT_MAX_SIZE),
-                config.get(Setting.AUDIT_STDOUT));
-        audit = lifecycle.register(
-                Audit.open(dataDir, embedded, auditSettings, clock, ticker, Version.current(), alarms));
+        threads = lifecycle.register(new SharedExecutors(watchdog));
+        cluster = lifecycle.register(Cluster.open(config, dataDir, alarms, clock, ticker));
+        audit = cluster.audit();
         audit.onEvent(consoleChanges::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
-        threads = lifecycle.register(new SharedExecutors(watchdog));
-        cluster = lifecycle.register(Cluster.open(config, dataDir, embedded, audit, alarms, clock, ticker));
 
         // Who may call, and how much
         quotaOverrides = new QuotaOverrides(cluster.consoleStore());
@@ -251,13 +236,8 @@ public final class Gateway implements AutoCloseable {
         cluster.join(registry);
         policies.onServed(registry::serve, registry::unserve);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
-        forwarding = lifecycle.register(cluster.forwarding(registry, leases, audit, reports, threads));
-        readiness = new Readiness(
-                serving,
-                cluster,
-                forwarding,
-                registry,
-                config.isDurable() ? namespace -> true : sweeper::hasCompleteNodeList);
+        forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
+        readiness = new Readiness(serving, cluster, forwarding, registry, sweeper);
 
         // The APIs
         service = GatewayService.create(
@@ -477,10 +457,11 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Shuts down gracefully: stops accepting calls, tells watchers to reconnect, lets in-flight calls complete, and
-     * commits their changes. Blocks for at most about 15 seconds, including the final commits. Idempotent.
+     * Shuts down gracefully: stops accepting calls, notifies watchers that they need to reconnect, lets in-flight calls
+     * complete, and commits their changes. Blocks for at most about 15 seconds, including the final commits.
+     * Idempotent.
      *
-     * @throws IOException if the audit log's last lines cannot be written, or the data directory cannot be unlocked
+     * @throws IOException if the audit log's last records cannot be written, or the data directory cannot be unlocked
      */
     @Override
     public void close() throws IOException {

@@ -1,10 +1,16 @@
 package io.rollcall.server;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -12,14 +18,21 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.grpc.ServerInterceptors;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.testing.Checkout;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Enforces the allowed dependencies between the server's packages. */
 @AnalyzeClasses(packages = "io.rollcall.server", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -27,14 +40,18 @@ class ArchitectureTest {
     /** Classes that read method options from the protobuf descriptors but never handle messages. */
     private static final Set<String> DESCRIPTOR_READERS = Set.of("MethodPermissions", "MethodTraffic", "Access");
 
-    /** The packages, lowest first. A package may depend only on the packages before it. */
+    private static final String[] DOMAIN = {
+        "..server.namespace", "..server.leader", "..server.registry", "..server.liveness", "..server.watch"
+    };
+
+    /** Every package, lowest first. A package may depend only on the packages before it. The last one is the root. */
     private static final List<String> LAYERS = List.of(
             "namespace",
             "ops.system",
             "ops.watchdog",
-            "error",
             "ops.alarm",
             "ops.logging",
+            "error",
             "auth.identity",
             "leader",
             "registry",
@@ -43,16 +60,34 @@ class ArchitectureTest {
             "config",
             "ops.reload",
             "limits",
+            "auth.cert",
+            "auth.token",
+            "auth.trust",
             "auth",
+            "auth.grpc",
+            "auth.access",
             "limits.admission",
             "transport",
             "store",
+            "store.memory",
+            "store.sqlite",
+            "store.etcd",
             "api.xds",
             "audit",
+            "cluster.membership",
+            "cluster.ownership",
+            "cluster.peer",
+            "cluster.forward",
             "cluster",
             "ops.health",
             "ops.metrics",
+            "api.registry",
+            "api.heartbeat",
+            "api.watch",
+            "api.httpsd",
             "api",
+            "console.history",
+            "console.events",
             "console",
             "");
 
@@ -68,7 +103,73 @@ class ArchitectureTest {
     });
 
     @ArchTest
-    static final ArchRule onlyIdentity_usesTheJwtLibrary = noClasses()
+    static final ArchRule root_holdsOnlyMainGatewayAndLifecycle = classes()
+            .that()
+            .resideInAPackage("io.rollcall.server")
+            .should()
+            .haveNameMatching(".*\\.(Main|Gateway|Lifecycle|package-info)(\\$.*)?");
+
+    @ArchTest
+    static final ArchRule domain_usesNoWireProtocolAndNoStorage = noClasses()
+            .that()
+            .resideInAnyPackage(DOMAIN)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.grpc..",
+                    "io.netty..",
+                    "com.google.protobuf..",
+                    "io.rollcall.v1..",
+                    "io.rollcall.peer..",
+                    "java.nio.file..",
+                    "java.sql..");
+
+    /** The backup tool is a separate program, which only works with etcd. */
+    @ArchTest
+    static final ArchRule onlyTheCluster_checksTheKindOfStore = noClasses()
+            .that()
+            .resideOutsideOfPackage("..server.cluster")
+            .and()
+            .doNotHaveSimpleName("EtcdBackupTool")
+            .should()
+            .callMethod(GatewayConfig.class, "isShared")
+            .orShould()
+            .callMethod(GatewayConfig.class, "isEmbedded");
+
+    @ArchTest
+    static final ArchRule onlyTheCluster_usesTheEtcdStore = noClasses()
+            .that()
+            .resideOutsideOfPackages("..server.cluster..", "..store.etcd")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("..store.etcd");
+
+    @ArchTest
+    static final ArchRule onlyTheConsole_usesTheUi = noClasses()
+            .that()
+            .resideOutsideOfPackage("..server.console..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.rollcall.adminui..");
+
+    @ArchTest
+    static final ArchRule onlyInterceptors_addsInterceptorsToAService = noClasses()
+            .that()
+            .doNotHaveSimpleName("Interceptors")
+            .should()
+            .callMethodWhere(target(owner(type(ServerInterceptors.class))).and(target(nameStartingWith("intercept"))));
+
+    /** An orchestrator must be able to probe a gateway without credentials. */
+    @ArchTest
+    static final ArchRule healthChecks_doNotAuthenticate = noClasses()
+            .that()
+            .resideInAPackage("..ops.health")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("..server.auth..");
+
+    @ArchTest
+    static final ArchRule onlyAuth_usesTheJwtLibrary = noClasses()
             .that()
             .resideOutsideOfPackage("..auth..")
             .should()
@@ -76,7 +177,7 @@ class ArchitectureTest {
             .resideInAPackage("com.nimbusds..");
 
     @ArchTest
-    static final ArchRule onlyIdentityAndTransport_useTls = noClasses()
+    static final ArchRule onlyAuthAndTransport_useTls = noClasses()
             .that()
             .resideOutsideOfPackages("..auth..", "..transport..", "..cluster.peer")
             .should()
@@ -85,7 +186,7 @@ class ArchitectureTest {
 
     /** Authentication must not depend on gRPC, so that other APIs can use the same authentication code. */
     @ArchTest
-    static final ArchRule identity_doesNotDependOnGrpc = noClasses()
+    static final ArchRule auth_doesNotDependOnGrpc = noClasses()
             .that()
             .resideInAPackage("io.rollcall.server.auth")
             .should()
@@ -153,15 +254,24 @@ class ArchitectureTest {
             .orShould()
             .callMethod(Instant.class, "now");
 
+    @ArchTest
+    static void architecturePage_listsExactlyThePackagesThatExist(JavaClasses classes) throws IOException {
+        String page = Files.readString(Checkout.path("docs/architecture.md"));
+        Stream<String> listed = Pattern.compile("^\\| `([a-z.]+)` \\|", Pattern.MULTILINE)
+                .matcher(page.substring(page.indexOf("## Packages")))
+                .results()
+                .map(row -> row.group(1));
+        assertThat(classes.stream().map(ArchitectureTest::layer).distinct()).hasSameSizeAs(LAYERS);
+        assertThat(listed).containsExactlyElementsOf(LAYERS.subList(0, LAYERS.size() - 1));
+    }
+
     /** Returns the position in {@link #LAYERS} of the class's package, or -1 for a class outside the server. */
     private static int layer(JavaClass type) {
         if (!type.getPackageName().startsWith("io.rollcall.server")) {
             return -1;
         }
         String name = type.getPackageName().replaceFirst("io.rollcall.server.?", "");
-        while (!LAYERS.contains(name)) {
-            name = name.substring(0, name.lastIndexOf('.'));
-        }
+        assertThat(LAYERS).as("the list of packages").contains(name);
         return LAYERS.indexOf(name);
     }
 

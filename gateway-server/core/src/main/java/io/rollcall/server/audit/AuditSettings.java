@@ -1,5 +1,7 @@
 package io.rollcall.server.audit;
 
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
 import java.time.Duration;
 
 /**
@@ -9,4 +11,11 @@ import java.time.Duration;
  * @param maxBytes the disk space that the records and their indexes may use
  * @param isStreamed whether committed records are also written to standard output
  */
-public record AuditSettings(Duration retention, long maxBytes, boolean isStreamed) {}
+public record AuditSettings(Duration retention, long maxBytes, boolean isStreamed) {
+    public static AuditSettings from(GatewayConfig config) {
+        return new AuditSettings(
+                config.get(Setting.AUDIT_RETENTION),
+                config.get(Setting.AUDIT_MAX_SIZE),
+                config.get(Setting.AUDIT_STDOUT));
+    }
+}

@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.io.Closer;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.forward.Forwarding;
@@ -12,12 +13,8 @@ import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.store.memory.InMemoryStore;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
-import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
 
@@ -30,27 +27,23 @@ import java.util.Optional;
  */
 public interface Cluster extends Reloadable, AutoCloseable {
     /**
-     * Opens the configured stores.
+     * Opens the configured stores and the audit log. Closing the cluster closes them.
      *
      * @param dataDir the data directory, which the caller has locked
-     * @param embedded the embedded store, if it is configured. The caller closes it, because the audit log shares it.
-     * @throws IOException if a store cannot be used, in which case nothing is left open
+     * @throws IOException if a store or the audit log cannot be used, in which case nothing is left open
      */
-    static Cluster open(
-            GatewayConfig config,
-            Path dataDir,
-            Optional<SqliteStore> embedded,
-            Audit audit,
-            Alarms alarms,
-            Clock clock,
-            Ticker ticker)
+    static Cluster open(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker)
             throws IOException {
-        SecureRandom random = new SecureRandom();
-        return config.isShared()
-                ? EtcdCluster.open(config, dataDir, audit, alarms, random, clock, ticker)
-                : new StandaloneCluster(
-                        embedded.isPresent() ? embedded.get() : new InMemoryStore(random),
-                        SqliteConsoleStore.open(dataDir));
+        Closer resources = Closer.create();
+        try {
+            return config.isShared()
+                    ? new EtcdCluster(config, dataDir, alarms, clock, ticker, resources)
+                    : new StandaloneCluster(config, dataDir, alarms, clock, ticker, resources);
+        } catch (IOException | RuntimeException | Error e) {
+            try (resources) {
+                throw e;
+            }
+        }
     }
 
     /**
@@ -64,11 +57,15 @@ public interface Cluster extends Reloadable, AutoCloseable {
         }
     }
 
-    /** Returns the store of the registry. Closing the cluster closes the store. */
+    Audit audit();
+
     RegistryStore registryStore();
 
-    /** Returns the store of accounts, certificate blocks and quota overrides. Closing the cluster closes the store. */
+    /** Returns the store of accounts, certificate blocks and quota overrides. */
     ConsoleStore consoleStore();
+
+    /** Returns whether the registry survives a restart. */
+    boolean isDurable();
 
     /** Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces. */
     void join(Registry registry);
@@ -78,8 +75,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
      *
      * @throws IllegalArgumentException if the peer credentials cannot be used; the message names the file
      */
-    Forwarding forwarding(
-            Registry registry, Leases leases, Audit audit, ReloadReports reports, SharedExecutors threads);
+    Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads);
 
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
     void advertise(int nodePort, int consolePort);

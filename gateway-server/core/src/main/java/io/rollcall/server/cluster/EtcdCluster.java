@@ -5,6 +5,7 @@ import com.google.common.io.Closer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
+import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
@@ -26,6 +27,7 @@ import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -58,6 +60,7 @@ final class EtcdCluster implements Cluster {
     private final Clock clock;
     private final Ticker ticker;
     private final Closer resources;
+    private final Audit audit;
     private final EtcdStore store;
     private final EtcdConsoleStore consoleStore;
     private final MemberPublisher publisher;
@@ -68,20 +71,17 @@ final class EtcdCluster implements Cluster {
     private final Slots slots;
     private volatile @Nullable Registry registry;
 
-    private EtcdCluster(
-            GatewayConfig config,
-            Path dataDir,
-            Audit audit,
-            Alarms alarms,
-            SecureRandom random,
-            Clock clock,
-            Ticker ticker,
-            Closer resources)
+    /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
+    EtcdCluster(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker, Closer resources)
             throws IOException {
         this.config = config;
         this.clock = clock;
         this.ticker = ticker;
         this.resources = resources;
+        audit = Audit.open(
+                dataDir, Optional.empty(), AuditSettings.from(config), clock, ticker, Version.current(), alarms);
+        resources.register(audit::close);
+        SecureRandom random = new SecureRandom();
         EtcdClient etcd = new EtcdClient(EtcdAddress.of(config));
         resources.register(etcd::close);
         SeenRevision seen = SeenRevision.in(dataDir, random);
@@ -133,25 +133,6 @@ final class EtcdCluster implements Cluster {
         resources.register(store::close);
     }
 
-    static EtcdCluster open(
-            GatewayConfig config,
-            Path dataDir,
-            Audit audit,
-            Alarms alarms,
-            SecureRandom random,
-            Clock clock,
-            Ticker ticker)
-            throws IOException {
-        Closer resources = Closer.create();
-        try {
-            return new EtcdCluster(config, dataDir, audit, alarms, random, clock, ticker, resources);
-        } catch (IOException | RuntimeException e) {
-            try (resources) {
-                throw e;
-            }
-        }
-    }
-
     static void checkCredentials(GatewayConfig config, Clock clock) throws IOException {
         try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
             etcd.checkCredentialFiles();
@@ -159,6 +140,11 @@ final class EtcdCluster implements Cluster {
         if (config.get(Setting.PEER_PORT).isPresent()) {
             var unusedId = new PeerTls(config, new PeerTrust(config, clock), clock).id();
         }
+    }
+
+    @Override
+    public Audit audit() {
+        return audit;
     }
 
     @Override
@@ -172,6 +158,11 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
+    public boolean isDurable() {
+        return true;
+    }
+
+    @Override
     public void join(Registry registry) {
         maintenance.start();
         loop.join(registry);
@@ -179,8 +170,7 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public Forwarding forwarding(
-            Registry registry, Leases leases, Audit audit, ReloadReports reports, SharedExecutors threads) {
+    public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {
         if (config.get(Setting.PEER_PORT).isEmpty()) {
             return Forwarding.NONE;
         }

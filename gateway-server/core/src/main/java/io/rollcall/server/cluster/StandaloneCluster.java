@@ -1,25 +1,79 @@
 package io.rollcall.server.cluster;
 
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.io.Closer;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
+import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.store.sqlite.LostDatabases;
 import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.Optional;
 
 /** A single gateway, which owns every namespace and keeps its state in its data directory or in memory. */
-record StandaloneCluster(RegistryStore registryStore, SqliteConsoleStore consoleStore) implements Cluster {
+final class StandaloneCluster implements Cluster {
+    private final Closer resources;
+    private final Audit audit;
+    private final RegistryStore store;
+    private final SqliteConsoleStore consoleStore;
+
+    /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
+    StandaloneCluster(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker, Closer resources)
+            throws IOException {
+        this.resources = resources;
+        LostDatabases.requireNone(dataDir, config.isEmbedded());
+        // The embedded store's database also holds the audit log, so the store opens before the log and closes after
+        // it.
+        SecureRandom random = new SecureRandom();
+        Optional<SqliteStore> embedded =
+                config.isEmbedded() ? Optional.of(SqliteStore.open(dataDir, random)) : Optional.empty();
+        store = embedded.isPresent() ? embedded.get() : new InMemoryStore(random);
+        resources.register(store::close);
+        audit = Audit.open(dataDir, embedded, AuditSettings.from(config), clock, ticker, Version.current(), alarms);
+        resources.register(audit::close);
+        consoleStore = SqliteConsoleStore.open(dataDir);
+        resources.register(consoleStore::close);
+    }
+
+    @Override
+    public Audit audit() {
+        return audit;
+    }
+
+    @Override
+    public RegistryStore registryStore() {
+        return store;
+    }
+
+    @Override
+    public ConsoleStore consoleStore() {
+        return consoleStore;
+    }
+
+    @Override
+    public boolean isDurable() {
+        return store instanceof SqliteStore;
+    }
+
     @Override
     public void join(Registry registry) {}
 
     @Override
-    public Forwarding forwarding(
-            Registry registry, Leases leases, Audit audit, ReloadReports reports, SharedExecutors threads) {
+    public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {
         return Forwarding.NONE;
     }
 
@@ -49,6 +103,6 @@ record StandaloneCluster(RegistryStore registryStore, SqliteConsoleStore console
 
     @Override
     public void close() throws IOException {
-        consoleStore.close();
+        resources.close();
     }
 }

@@ -24,11 +24,6 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
         return settings.get(setting);
     }
 
-    /** Returns whether the registry survives a restart. */
-    public boolean isDurable() {
-        return !get(Setting.STORE).equals("memory");
-    }
-
     /** Returns whether the registry is stored in this gateway's data directory. */
     public boolean isEmbedded() {
         return get(Setting.STORE).equals("sqlite");

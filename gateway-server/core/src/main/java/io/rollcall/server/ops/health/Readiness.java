@@ -2,10 +2,10 @@ package io.rollcall.server.ops.health;
 
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.liveness.LeaseSweeper;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
-import java.util.function.Predicate;
 
 /**
  * Decides whether clients should use this gateway. The readiness probe, the standard gRPC health service, the
@@ -16,23 +16,15 @@ public final class Readiness {
     private final Cluster cluster;
     private final Forwarding forwarding;
     private final Registry registry;
-    private final Predicate<NamespaceName> knowsAllNodes;
+    private final LeaseSweeper sweeper;
 
-    /**
-     * @param knowsAllNodes tests whether a namespace's running nodes are all in the registry. An in-memory registry is
-     *     empty after a restart, until the nodes have had time to register again.
-     */
     public Readiness(
-            ServingState serving,
-            Cluster cluster,
-            Forwarding forwarding,
-            Registry registry,
-            Predicate<NamespaceName> knowsAllNodes) {
+            ServingState serving, Cluster cluster, Forwarding forwarding, Registry registry, LeaseSweeper sweeper) {
         this.serving = serving;
         this.cluster = cluster;
         this.forwarding = forwarding;
         this.registry = registry;
-        this.knowsAllNodes = knowsAllNodes;
+        this.sweeper = sweeper;
     }
 
     /** Returns false once the watchdog has detected a hung or dead thread. This is the result of {@code /livez}. */
@@ -62,7 +54,10 @@ public final class Readiness {
      * Returns whether the namespace's node list is complete enough for Prometheus to drop the targets that it lacks.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
-        return isServing() && registry.storeHealth().isWritable() && knowsAllNodes.test(namespace);
+        // An in-memory registry is empty after a restart, until the running nodes have had time to register again.
+        return isServing()
+                && registry.storeHealth().isWritable()
+                && (cluster.isDurable() || sweeper.hasCompleteNodeList(namespace));
     }
 
     /** Updates the gRPC health status of {@code GatewayService}. Call this method several times per second. */

@@ -1,6 +1,5 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.config.GatewayConfig;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,21 +15,19 @@ public final class LostDatabases {
     /**
      * Must be called before the audit log is opened, because the audit log shows that the directory has been used.
      *
+     * @param hasRegistry whether the registry is stored in the directory, rather than in memory
      * @throws IOException if a database has been lost; the message explains what to do
      */
-    public static void requireNone(GatewayConfig config, Path directory) throws IOException {
+    public static void requireNone(Path directory, boolean hasRegistry) throws IOException {
         boolean hasAuditLog = Files.exists(directory.resolve(AuditDatabase.HEAD_FILE))
                 || Files.exists(directory.resolve(AuditDatabase.FILE))
                 || hasAuditFiles(directory.resolve("audit"));
-        if (config.isEmbedded()) {
+        if (hasRegistry) {
             SqliteStore.requireNotLost(directory, hasAuditLog);
         }
-        if (!config.isShared()) {
-            // Neither file is sufficient evidence. Builds without a console also wrote an audit log, and an operator
-            // may put the console's metrics token into a new directory.
-            SqliteConsoleStore.requireNotLost(
-                    directory, hasAuditLog && Files.exists(directory.resolve("metrics-token")));
-        }
+        // Neither file is sufficient evidence. Builds without a console also wrote an audit log, and an operator
+        // may put the console's metrics token into a new directory.
+        SqliteConsoleStore.requireNotLost(directory, hasAuditLog && Files.exists(directory.resolve("metrics-token")));
     }
 
     /** Returns whether an earlier version has left its audit log, which consisted of files. */
