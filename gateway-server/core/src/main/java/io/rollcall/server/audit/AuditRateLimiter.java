@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the rate of audit log lines, using one token bucket for each combination of event type, namespace and reason.
- * Events above the limit are counted, and a periodic summary line reports the count. As a result, even a million
- * refused requests from one caller cannot fill the disk or crowd out the lines of other namespaces.
+ * Limits the rate of audit records, using one token bucket for each combination of event type, namespace and reason.
+ * Events above the limit are counted, and a periodic summary record reports the count. As a result, even a million
+ * refused requests from one caller cannot fill the disk or crowd out the records of other namespaces.
  *
  * <p>This class is thread-safe and holds locks only briefly, to update counters. Memory usage is bounded, because
  * buckets exist only for configured namespaces, for users who have signed in to the console, and for a fixed set of
@@ -51,7 +51,7 @@ public final class AuditRateLimiter {
      *
      * @param burst the burst size
      * @param perSecond the sustained rate, in events per second
-     * @param summaryPeriod the time for which events above the limit are counted in one summary line
+     * @param summaryPeriod the time for which events above the limit are counted in one summary record
      */
     public record Budget(int burst, double perSecond, Duration summaryPeriod) {
         public Budget(int burst, double perSecond) {
@@ -72,7 +72,7 @@ public final class AuditRateLimiter {
 
     /**
      * Returns whether an event is within the rate limit and may be logged individually. An event above the limit is
-     * counted in the next summary line instead.
+     * counted in the next summary record instead.
      *
      * @param namespace the event's namespace, or null if it is unknown
      * @param reason a reason code from a fixed set

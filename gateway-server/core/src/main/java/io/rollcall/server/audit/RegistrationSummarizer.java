@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Combines a node's repeated registrations into summary lines, so that a node that registers constantly cannot flood
+ * Combines a node's repeated registrations into summary records, so that a node that registers constantly cannot flood
  * the audit log. A registration is summarized only if it exceeds the per-node write rate and changes only the node's
  * incarnation.
  *
  * <p>The first such registration is logged before it is committed, like any other change, and opens a window of
- * {@value #WINDOW_SECONDS} seconds. The node's further registrations in that window share one summary line, which gives
- * the range of revisions that they created. A crash can lose the summary line. Even then, the next startup records the
- * namespace's latest revision in a {@code namespace-opened} line.
+ * {@value #WINDOW_SECONDS} seconds. The node's further registrations in that window share one summary record, which
+ * gives the range of revisions that they created. A crash can lose the summary. Even then, the next startup writes the
+ * namespace's latest revision in a {@code namespace-opened} record.
  *
  * <p>A node is tracked only while its window is open, so the number of entries is bounded by the namespace's write
  * rate. This class is thread-safe.

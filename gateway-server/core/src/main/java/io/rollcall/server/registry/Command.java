@@ -37,7 +37,7 @@ public interface Command<R> {
     Map<String, Object> parameters();
 
     /**
-     * Returns true if this command gets no line of its own in the audit log, and is only counted in a summary line.
+     * Returns true if this command gets no record of its own in the audit log, and is only counted in a summary record.
      */
     default boolean isAggregated(R reply) {
         return false;

@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param parameters the command's parameters ({@link Command#parameters})
  * @param entries the command's changes in revision order; may be empty
  * @param rejection the reason why the request was rejected, or empty if it succeeded
- * @param isAggregated whether the audit log only counts the command in a summary line, instead of writing a separate
- *     line for the command
+ * @param isAggregated whether the audit log only counts the command in a summary, instead of writing a separate
+ *     record for the command
  */
 public record CommandOutcome(
         NamespaceName namespace,

@@ -221,7 +221,7 @@ final class RegistryWriter implements AutoCloseable {
 
     private void commit(Batch batch, List<NamespaceChanges> changes) {
         health.attemptStarted();
-        // If the last write failed, check the store first, to avoid writing audit entries for changes that the store
+        // If the last write failed, check the store first, to avoid writing audit records for changes that the store
         // cannot accept.
         if (health.failure().isPresent() && !tryWrite(store::probe)) {
             throw notDurable();

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the audit lines and summaries for accepted and refused access. */
+/** Tests the audit records and summaries for accepted and refused access. */
 class AccessAuditTest extends AuditTrailFixture {
     private AccessAudit audit;
 

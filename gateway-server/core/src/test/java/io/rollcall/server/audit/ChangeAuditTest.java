@@ -158,8 +158,8 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     /**
-     * Repeated registrations are logged as one summary line, so that a single node cannot fill the disk with
-     * nearly identical lines.
+     * Repeated registrations are logged as one summary record, so that a single node cannot fill the disk with
+     * nearly identical records.
      */
     @Test
     void aboveTheNodeRate_repeatedRegistrationsAreSummarized_andOtherChangesAreRefused() throws Exception {
@@ -181,7 +181,7 @@ class ChangeAuditTest extends AuditTrailFixture {
                 .hasSize(lines + 1);
         assertThat(lines("summary")).isEmpty();
         long revision = registry.of(ALPHA).state().revision();
-        log.close(); // closing the log writes the pending summary line
+        log.close(); // closing the log writes the pending summary record
         assertThat(lines("summary")).singleElement().satisfies(line -> {
             assertThat(line.get("namespace").asText()).isEqualTo("alpha");
             assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");

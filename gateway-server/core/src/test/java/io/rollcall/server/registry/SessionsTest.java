@@ -80,7 +80,7 @@ class SessionsTest {
 
     /**
      * Verifies which registrations are flagged as changing only the node's incarnation (session id). The flag matters
-     * because the audit log may summarize such registrations, whereas every other registration gets its own line.
+     * because the audit log may summarize such registrations, whereas every other registration gets its own record.
      */
     @Test
     void aRegistration_isIncarnationOnly_ifTheNodeWasActiveWithTheSameDetails() {

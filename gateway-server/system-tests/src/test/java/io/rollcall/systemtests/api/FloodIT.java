@@ -300,7 +300,7 @@ class FloodIT {
 
     /**
      * Asserts that the audit log accounts for every refused call. The gateway logs a few refusals per second
-     * individually, and reports the rest as counts in summary lines.
+     * individually, and reports the rest as counts in summary records.
      */
     private static void assertRefusalsAudited(AuditLines audit, long refused) {
         List<JsonNode> lines = audit.of("refusal", line -> isRateRefusal(line) && isFromBeta(line));

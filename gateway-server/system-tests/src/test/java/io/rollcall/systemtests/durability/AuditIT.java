@@ -168,7 +168,7 @@ class AuditIT {
         }
     }
 
-    /** Asserts that the line records the given caller, source address, certificate and token. */
+    /** Asserts that the audit record has the given caller, source address, certificate and token. */
     private static void assertCaller(String caller, DevCredentials credentials, MemberChannel channel, JsonNode line)
             throws Exception {
         assertFields(line, "caller", ALPHA + caller, "serial", hexSerial(credentials.credential()));

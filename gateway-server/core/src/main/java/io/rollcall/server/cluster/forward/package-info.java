@@ -5,7 +5,7 @@
  * <pre>
  *   AwaitOwnerInterceptor   holds a node's call until the namespace has an owner
  *   ForwardingInterceptor   then forwards the call to the owner, if the call is a write
- *   HeartbeatForwarder      forwards heartbeats to the owner in batches
+ *   PeerLeases              forwards heartbeats to the owner, through the peer package's HeartbeatForwarder
  * </pre>
  */
 @NullMarked

@@ -1,4 +1,4 @@
-/** Stores a single gateway's state in SQLite, and backs it up. */
+/** The SQLite databases of the registry, the console's records and the audit log, and the registry's backups. */
 @NullMarked
 package io.rollcall.server.store.sqlite;
 

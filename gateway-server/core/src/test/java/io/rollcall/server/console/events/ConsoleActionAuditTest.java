@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the audit lines for console sign-ins and actions, and that an action fails if it cannot be logged. */
+/** Tests the audit records for console sign-ins and actions, and that an action fails if it cannot be logged. */
 class ConsoleActionAuditTest extends AuditTrailFixture {
     private static final String ADDRESS = "192.0.2.7";
 
