@@ -118,7 +118,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         summarizeUnresolved();
         uncommitted.clear();
         for (CommandOutcome outcome : outcomes) {
-            if (outcome.isAggregated() && !limiter.registrations().needsOwnLine(outcome)) {
+            if (outcome.isAggregated() && !limiter.registrations().needsOwnRecord(outcome)) {
                 announceSummaries(outcome.namespace());
                 withoutRecord
                         .computeIfAbsent(outcome.namespace(), first -> new ArrayList<>())

@@ -63,7 +63,7 @@ final class RegistrationSummarizer {
      * Returns whether the registration must be logged individually. If this method returns false, the caller must pass
      * the registration to {@link #add} after committing it.
      */
-    boolean needsOwnLine(CommandOutcome outcome) {
+    boolean needsOwnRecord(CommandOutcome outcome) {
         return windows.putIfAbsent(key(outcome, changed(outcome)), new Window(ticker.read())) == null;
     }
 

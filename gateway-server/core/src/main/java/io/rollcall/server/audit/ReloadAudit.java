@@ -22,15 +22,15 @@ final class ReloadAudit implements ReloadListener {
 
     @Override
     public void applied(Alarm.Subject subject, Map<String, String> hashes) {
-        trail.enqueue(line(subject).accepted().with("files", hashes));
+        trail.enqueue(event(subject).accepted().with("files", hashes));
     }
 
     @Override
     public void refused(Alarm.Subject subject, String message) {
-        trail.enqueue(line(subject).refused("CONFIGURATION_INVALID").with("message", message));
+        trail.enqueue(event(subject).refused("CONFIGURATION_INVALID").with("message", message));
     }
 
-    private AuditEvent line(Alarm.Subject subject) {
+    private AuditEvent event(Alarm.Subject subject) {
         return AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
                 .in(subject.namespace().orElse(null))
                 .with("type", subject.type().name().toLowerCase(Locale.ROOT));

@@ -203,8 +203,8 @@ public final class Setting<T> {
             "2GiB",
             "16KiB",
             "4096GiB",
-            "Maximum disk space for the audit log. When space runs out, the oldest records of the namespace that"
-                    + " uses the most space are deleted first.");
+            "Maximum database space for the audit log. When space runs out, the oldest records of the namespace"
+                    + " that uses the most space are deleted first.");
     public static final Setting<Boolean> AUDIT_STDOUT = flag(
             "audit-stdout",
             ReloadMode.AT_START,
