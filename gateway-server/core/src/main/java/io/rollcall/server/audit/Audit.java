@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   registry ───────────▶ ChangeAudit ─┐                                          ┌─▶ Events page
  *   identity, refusals ─▶ AccessAudit ─┤                                          ├─▶ AuditStream
- *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
- *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ AuditVerify
+ *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExportTool
+ *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ AuditVerifyTool
  *   console ───────────────────────────┤                      └─▶ SQLite ──┘
  *   Checkpoints, AuditRetention ───────┘
  * </pre>

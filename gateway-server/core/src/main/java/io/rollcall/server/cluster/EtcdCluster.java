@@ -15,8 +15,8 @@ import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
+import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.cluster.ownership.SlotRules;
-import io.rollcall.server.cluster.ownership.Slots;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
@@ -68,7 +68,7 @@ final class EtcdCluster implements Cluster {
     private final PeerDirectory peers;
     private final EtcdMaintenance maintenance;
     private final Membership membership;
-    private final Slots slots;
+    private final SlotClaimer slots;
     private volatile @Nullable Registry registry;
 
     /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
@@ -102,7 +102,7 @@ final class EtcdCluster implements Cluster {
 
         GatewayLease lease = new GatewayLease(etcd, rules.ttl(), rules.maxAckWindow(), ticker);
         membership = new Membership(keys, self, ticker);
-        slots = new Slots(rules, etcd, keys, lease, membership, ticker, background);
+        slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
         store = new EtcdStore(
                 etcd, keys, seen, slots, List.of(membership, slots), random, EtcdStore.TimeSource.real(ticker));
         slots.releaseStaleClaims();

@@ -185,7 +185,7 @@ class AuditTest {
 
     private static List<String> export(Path source, String chain, String since) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AuditExport.export(new AuditSource(source), chain, since, out);
+        AuditExportTool.export(new AuditSource(source), chain, since, out);
         return out.toString(StandardCharsets.UTF_8).lines().toList();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.audit.AuditVerify;
+import io.rollcall.server.audit.AuditVerifyTool;
 import io.rollcall.server.store.sqlite.Backup;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -109,7 +109,7 @@ class NonAsciiPathIT {
                 2,
                 "No backup was made: invalid path: the path has characters");
         assertRefused(
-                inLocale("C").main(AuditVerify.class).run(List.of("", "", data)),
+                inLocale("C").main(AuditVerifyTool.class).run(List.of("", "", data)),
                 2,
                 "audit-verify: invalid directory path: the path has characters");
     }

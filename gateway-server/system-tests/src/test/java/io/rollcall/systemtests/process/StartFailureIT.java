@@ -261,7 +261,7 @@ class StartFailureIT {
         assertStarts();
         try (ChildProcess verifier = ChildProcess.java(
                 String.join(":", classPath),
-                "io.rollcall.server.audit.AuditVerify",
+                "io.rollcall.server.audit.AuditVerifyTool",
                 List.of("", "", dir.resolve("data").toString()))) {
             assertThat(verifier.exitCode()).isEqualTo(3);
             assertThat(verifier.lines())

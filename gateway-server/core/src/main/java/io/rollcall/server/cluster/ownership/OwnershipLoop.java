@@ -30,7 +30,7 @@ public final class OwnershipLoop {
 
     private final SlotRules rules;
     private final EtcdStore store;
-    private final Slots slots;
+    private final SlotClaimer slots;
     private final Membership membership;
     private final GatewayLease lease;
     private final MemberPublisher publisher;
@@ -42,7 +42,7 @@ public final class OwnershipLoop {
     public OwnershipLoop(
             SlotRules rules,
             EtcdStore store,
-            Slots slots,
+            SlotClaimer slots,
             Membership membership,
             GatewayLease lease,
             MemberPublisher publisher,

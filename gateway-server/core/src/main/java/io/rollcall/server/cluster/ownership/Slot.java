@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the {@link Slots}, each of which is a group of namespaces with a single owner. A gateway claims a slot by
+ * A group of namespaces with a single owner. A gateway claims a slot by
  * writing the gateway id to the slot's etcd key and attaching the key to the gateway's etcd lease.
  *
  * <pre>
@@ -55,7 +55,7 @@ final class Slot {
 
     private long vacantSince;
     private long lastEventRevision;
-    private @Nullable SlotOwnership ownership;
+    private @Nullable OwnershipPeriod ownership;
     /** The operation that releases this gateway's claim after a demotion, or null if no release is pending. */
     private @Nullable RequestOp pendingRelease;
     /**
@@ -71,7 +71,7 @@ final class Slot {
      * Describes how a change to the slot's key affects this gateway. {@code ended} is present if this gateway stopped
      * owning the slot, and {@code gained} is present if this gateway became the owner.
      */
-    record Transition(Optional<SlotOwnership> ended, Optional<SlotOwnership> gained) {
+    record Transition(Optional<OwnershipPeriod> ended, Optional<OwnershipPeriod> gained) {
         static final Transition NONE = new Transition(Optional.empty(), Optional.empty());
     }
 
@@ -114,10 +114,10 @@ final class Slot {
         lastEventRevision = value.getModRevision();
         Duration credit = credit();
         reset(event.getType() == Event.EventType.PUT ? value : null, now);
-        Optional<SlotOwnership> ended = demote();
+        Optional<OwnershipPeriod> ended = demote();
         GatewayLease.Granted own = lease.current();
         if (claim != null && own.id() != 0 && claim.getLease() == own.id()) {
-            ownership = new SlotOwnership(etcd, key, modRevision, now, credit, own, background);
+            ownership = new OwnershipPeriod(etcd, key, modRevision, now, credit, own, background);
         }
         return new Transition(ended, Optional.ofNullable(ownership));
     }
@@ -135,8 +135,8 @@ final class Slot {
      * Ends this gateway's ownership of the slot, so that the gateway stops acknowledging heartbeats and committing.
      * Returns the ownership that ended, or empty if this gateway was not the owner.
      */
-    synchronized Optional<SlotOwnership> demote() {
-        SlotOwnership ended = ownership;
+    synchronized Optional<OwnershipPeriod> demote() {
+        OwnershipPeriod ended = ownership;
         ownership = null;
         if (ended != null) {
             ended.end();
@@ -148,7 +148,7 @@ final class Slot {
      * Schedules the release of this gateway's claim on the slot, unless etcd no longer holds that claim. Call this
      * method only when the gateway can no longer start a commit for the slot.
      */
-    synchronized void scheduleRelease(SlotOwnership ended, long now) {
+    synchronized void scheduleRelease(OwnershipPeriod ended, long now) {
         if (modRevision == ended.number()) {
             pendingRelease = ended.hasCreditElapsed(now) ? Requests.put(key, RELEASED, 0) : Requests.delete(key);
         }

@@ -4,7 +4,7 @@
  *
  * <pre>
  *   OwnershipLoop    drives the classes below, from joining the gateway cluster to leaving it
- *   Slots            claims vacant slots, rebalances slots and hands them over
+ *   SlotClaimer      claims vacant slots, rebalances slots and hands them over
  *   Slot             the state of one slot's claim in etcd
  *   SlotAssignment   computes the preferred owner of each slot
  * </pre>

@@ -5,7 +5,7 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Reachability;
-import io.rollcall.server.cluster.ownership.Slots;
+import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public record PeerDirectory(
         String host,
         Membership membership,
-        Slots slots,
+        SlotClaimer slots,
         MemberPublisher publisher,
         PeerFailureDetector failureDetector,
         Alarms alarms)

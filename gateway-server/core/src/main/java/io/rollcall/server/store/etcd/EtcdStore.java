@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the registry in etcd, so that several gateways can share the registry. Namespaces are divided into groups
- * called slots, and one gateway at a time holds the claim on a slot (see {@link SlotClaims}). Each commit is one etcd
+ * called slots, and one gateway at a time holds the claim on a slot (see {@link CommitFence}). Each commit is one etcd
  * transaction (txn). The transaction succeeds only if this gateway still owns the affected slots and no other commit
  * has changed the same namespaces. For example, for the namespace "alpha":
  *
@@ -58,7 +58,7 @@ public final class EtcdStore implements RegistryStore {
     private final String registryId;
     private final SecureRandom random;
     private final TimeSource timeSource;
-    private final SlotClaims slots;
+    private final CommitFence slots;
     private final Replica replica;
     private final StoredFormat format;
     /** This gateway's most recent claim on each slot, by slot number. */
@@ -109,7 +109,7 @@ public final class EtcdStore implements RegistryStore {
             Etcd etcd,
             EtcdKeys keys,
             SeenRevision seen,
-            SlotClaims slots,
+            CommitFence slots,
             List<KeyListener> listeners,
             SecureRandom random,
             TimeSource timeSource)
@@ -183,7 +183,7 @@ public final class EtcdStore implements RegistryStore {
 
     @Override
     public void follow(Follower follower) {
-        slots.follow(new SlotClaims.Listener() {
+        slots.follow(new CommitFence.Listener() {
             @Override
             public void promoted(int slot, Ownership ownership) {
                 claims.put(slot, new Claim(ownership.number(), RegistryIds.newBranch(random)));

@@ -1,6 +1,6 @@
 /**
  * Stores the registry and the console's records in etcd, so that several gateways can share them. This package does not
- * decide which gateway owns a namespace. It only fences each commit with the owner's token ({@code SlotClaims}).
+ * decide which gateway owns a namespace. It only fences each commit with the owner's token ({@code CommitFence}).
  *
  * <pre>
  *   EtcdStore        writes this gateway's commits to etcd

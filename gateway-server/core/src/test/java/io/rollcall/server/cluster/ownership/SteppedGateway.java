@@ -27,7 +27,7 @@ public final class SteppedGateway {
 
     public final EtcdStore store;
     public final OwnershipLoop loop;
-    final Slots slots;
+    final SlotClaimer slots;
     final MemberPublisher publisher;
 
     public SteppedGateway(
@@ -44,7 +44,7 @@ public final class SteppedGateway {
         GatewayLease lease = new GatewayLease(etcd, rules.ttl(), rules.maxAckWindow(), time);
         publisher = new MemberPublisher(
                 etcd, keys, seen.gateway(), lease, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), time);
-        slots = new Slots(rules, etcd, keys, lease, membership, time, background);
+        slots = new SlotClaimer(rules, etcd, keys, lease, membership, time, background);
         store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
         slots.releaseStaleClaims();
         Roster roster = new Roster(

@@ -13,12 +13,12 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 
 /** Prints audit records as JSON lines. This is the main class of {@code scripts/audit-export}. */
-public final class AuditExport {
+public final class AuditExportTool {
     private static final String PREFIX = "audit-export: ";
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
 
-    private AuditExport() {}
+    private AuditExportTool() {}
 
     /** @param arguments the log's path and the values of {@code --namespace} and {@code --since}, which may be empty */
     public static void main(String[] arguments) {

@@ -9,13 +9,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies that the audit log has not been modified. This is the main class of {@code scripts/audit-verify}. */
-public final class AuditVerify {
+public final class AuditVerifyTool {
     private static final int VERIFICATION_FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
     private static final int NOT_CHECKED = 3;
     private static final String FAILURE_PREFIX = "Audit log verification failed: ";
 
-    private AuditVerify() {}
+    private AuditVerifyTool() {}
 
     /**
      * @param arguments the value of {@code --head}, the comma-separated values of {@code --without}, and one or more
@@ -36,7 +36,7 @@ public final class AuditVerify {
                     BAD_ARGUMENTS);
         }
         List<AuditSource> sources =
-                Arrays.stream(arguments).skip(2).map(AuditVerify::source).toList();
+                Arrays.stream(arguments).skip(2).map(AuditVerifyTool::source).toList();
         List<AuditSource> distinct = sources.stream().distinct().toList();
         CrossLogVerifier shared = new CrossLogVerifier();
         for (AuditSource source : distinct) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * This gateway's claims on slots, with which {@link EtcdStore} fences its commits. A slot is a group of namespaces that
  * one gateway owns. Thread-safe.
  */
-public interface SlotClaims {
+public interface CommitFence {
     /** Returns the number of the slot to which a namespace belongs. A namespace always maps to the same slot. */
     int slotOf(NamespaceName namespace);
 

@@ -12,12 +12,12 @@ import io.rollcall.server.cluster.membership.PartialPartition;
 import io.rollcall.server.cluster.ownership.Slot.Update;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.store.etcd.CommitFence;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.Requests;
-import io.rollcall.server.store.etcd.SlotClaims;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages namespace ownership. Namespaces are hashed into groups called slots ({@link Slot}), and each slot is claimed
- * by one gateway. For example:
+ * Claims and releases slots for this gateway. Namespaces are hashed into groups called slots ({@link Slot}), and each
+ * slot is claimed by one gateway. For example:
  *
  * <ol>
  * <li>Gateway A starts first and claims all slots.
@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: {@link #tick} must be called from one thread, and {@link #changed} from the watch thread. The other
  * methods may be called from any thread.
  */
-public final class Slots implements SlotClaims, KeyListener {
-    private static final Logger log = LoggerFactory.getLogger(Slots.class);
+public final class SlotClaimer implements CommitFence, KeyListener {
+    private static final Logger log = LoggerFactory.getLogger(SlotClaimer.class);
 
     /** The maximum number of slot updates per etcd transaction. By default, etcd allows 128 operations in one. */
     private static final int UPDATES_PER_TXN = 64;
@@ -91,7 +91,7 @@ public final class Slots implements SlotClaims, KeyListener {
     /**
      * @param background an executor whose tasks may block on etcd
      */
-    public Slots(
+    public SlotClaimer(
             SlotRules rules,
             Etcd etcd,
             EtcdKeys keys,

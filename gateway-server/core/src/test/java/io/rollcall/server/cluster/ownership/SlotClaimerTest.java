@@ -12,10 +12,10 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.store.etcd.CommitFence;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.Requests;
-import io.rollcall.server.store.etcd.SlotClaims;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * extra time that is added to node leases after a takeover, because the previous owner may still be acknowledging
  * heartbeats (T1).
  */
-class SlotsTest {
+class SlotClaimerTest {
     private static final SlotRules RULES =
             new SlotRules(8, Duration.ofSeconds(2), Duration.ofSeconds(1), Duration.ofSeconds(12));
     /**
@@ -53,10 +53,10 @@ class SlotsTest {
      * The part of a gateway that acquires slots and publishes the gateway's membership record. This class does work
      * only when the test calls it.
      */
-    private final class Gateway implements SlotClaims.Listener {
+    private final class Gateway implements CommitFence.Listener {
         private final Membership membership;
         private final GatewayLease lease = new GatewayLease(etcd, RULES.ttl(), RULES.maxAckWindow(), () -> etcd.now);
-        private final Slots slots;
+        private final SlotClaimer slots;
         private final Map<Integer, Ownership> owned = new TreeMap<>();
         private final MemberPublisher publisher;
         private long next;
@@ -70,7 +70,7 @@ class SlotsTest {
             if (peers != null) {
                 publisher.advertisePeerPort(HostPort.parse(peers, 0), peers);
             }
-            slots = new Slots(RULES, etcd, keys, lease, membership, () -> etcd.now, Runnable::run);
+            slots = new SlotClaimer(RULES, etcd, keys, lease, membership, () -> etcd.now, Runnable::run);
             slots.releaseStaleClaims();
             slots.follow(this);
             List<KeyValue> watched =

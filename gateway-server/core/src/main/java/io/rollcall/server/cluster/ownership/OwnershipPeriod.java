@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One period during which this gateway owns a {@link Slot}, which is a group of namespaces. Thread-safe. */
-final class SlotOwnership implements Ownership {
-    private static final Logger log = LoggerFactory.getLogger(SlotOwnership.class);
+final class OwnershipPeriod implements Ownership {
+    private static final Logger log = LoggerFactory.getLogger(OwnershipPeriod.class);
 
     private final Etcd etcd;
     private final ByteString slot;
@@ -41,7 +41,7 @@ final class SlotOwnership implements Ownership {
      * @param lease the etcd lease to which the slot's key is attached
      * @param background an executor whose tasks may block on etcd
      */
-    SlotOwnership(
+    OwnershipPeriod(
             Etcd etcd,
             ByteString slot,
             long token,
