@@ -14,8 +14,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of namespaces with a single owner. A gateway claims a slot by
- * writing the gateway id to the slot's etcd key and attaching the key to the gateway's etcd lease.
+ * A group of namespaces with a single owner. A gateway claims a slot by writing the gateway id to the slot's etcd key
+ * and attaching the key to the gateway's etcd lease.
  *
  * <pre>
  *   vacant  -> claimed   this gateway writes its claim
