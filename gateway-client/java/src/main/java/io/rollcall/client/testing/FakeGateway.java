@@ -1,7 +1,10 @@
 package io.rollcall.client.testing;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.client.GatewayClient;
@@ -13,7 +16,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A fake gateway with a single namespace, for tests. A test can expire, replace or remove nodes. A test can also make
@@ -40,7 +45,8 @@ public final class FakeGateway implements AutoCloseable {
 
     private FakeGateway(ServerBuilder<?> builder) {
         try {
-            server = builder.executor(this::handle)
+            server = builder.directExecutor()
+                    .callExecutor(new DelayingExecutors())
                     .addService(new FakeService(namespace, faults, streams))
                     .build()
                     .start();
@@ -182,13 +188,23 @@ public final class FakeGateway implements AutoCloseable {
         this.delay = delay;
     }
 
-    private void handle(Runnable work) {
-        Duration wait = delay;
-        if (wait.isZero()) {
-            work.run();
-        } else {
-            CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS)
-                    .execute(work);
+    /**
+     * Starts each call immediately, and delays the callbacks that follow. gRPC delivers the request only after the call
+     * has started, so a delayed start could apply the delay twice.
+     */
+    private final class DelayingExecutors implements ServerCallExecutorSupplier {
+        @Override
+        public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+            AtomicBoolean isStarting = new AtomicBoolean(true);
+            return work -> {
+                Duration wait = delay;
+                if (isStarting.getAndSet(false) || wait.isZero()) {
+                    work.run();
+                } else {
+                    CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS)
+                            .execute(work);
+                }
+            };
         }
     }
 
