@@ -153,6 +153,7 @@ class ClusterWatch:
                 self._disconnect_reason = str(cause)
                 self._sleep(retry_delay(cause, failures, _MAX_BACKOFF), stamp if needs_intervention(cause) else None)
                 failures += 1
+            del cause  # Its traceback would keep the previous connection in memory during the next stream.
 
     def _sleep(self, seconds: float, stamp: Optional[object]) -> None:
         """Sleeps until the time elapses, the watch is closed, or the credential files stop matching a given stamp."""
