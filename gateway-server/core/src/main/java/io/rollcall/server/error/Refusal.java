@@ -154,6 +154,11 @@ public enum Refusal {
      * requires. Retry after the returned delay, or use another gateway.
      */
     NOT_OWNER(Code.UNAVAILABLE),
+    /**
+     * The gateway has lost contact with etcd, and another gateway has newer state. Use another gateway, and keep using
+     * the last node list that you received until then.
+     */
+    GATEWAY_BEHIND(Code.UNAVAILABLE),
     /** The gateway is shutting down. Connect to another gateway, or retry after this gateway has restarted. */
     SHUTTING_DOWN(Code.UNAVAILABLE),
     /**

@@ -291,6 +291,11 @@ public final class Registry implements AutoCloseable {
         return namespace;
     }
 
+    /** Returns whether the state in memory is up to date with the store. */
+    public Freshness freshness() {
+        return store.freshness();
+    }
+
     /** Returns the store's health, which indicates whether changes can currently be made durable. */
     public StoreHealth storeHealth() {
         return writer.health();

@@ -41,6 +41,11 @@ public interface RegistryStore extends AutoCloseable {
      */
     long branch(int slot);
 
+    /** Returns the freshness of the state that the {@link Follower} has received. May be called from any thread. */
+    default Freshness freshness() {
+        return Freshness.ALWAYS_CURRENT;
+    }
+
     /** Returns the maximum size of a single commit. */
     default Limits limits() {
         return Limits.NONE;

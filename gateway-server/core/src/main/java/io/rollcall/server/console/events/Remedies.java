@@ -69,6 +69,7 @@ final class Remedies {
             case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-buffered-bytes";
             case STORE_UNAVAILABLE, AUDIT_UNAVAILABLE -> "check the overview page for storage alarms";
             case NOT_READY -> "retry later; if the error persists, check the overview page for storage alarms";
+            case GATEWAY_BEHIND -> "restore this gateway's connection to etcd";
             case NOT_OWNER ->
                 "no action needed; a client that is configured with several gateways switches to the"
                         + " one that owns the namespace";
