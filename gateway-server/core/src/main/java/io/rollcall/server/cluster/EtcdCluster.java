@@ -21,6 +21,7 @@ import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
+import io.rollcall.server.cluster.peer.ReplicaComparison;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.liveness.Leases;
@@ -67,6 +68,7 @@ final class EtcdCluster implements Cluster {
     private final OwnershipLoop loop;
     private final PeerDirectory peers;
     private final EtcdMaintenance maintenance;
+    private final FreshnessMonitor freshnessMonitor;
     private final Membership membership;
     private final SlotClaimer slots;
     private volatile @Nullable Registry registry;
@@ -91,10 +93,10 @@ final class EtcdCluster implements Cluster {
         SlotRules rules = SlotRules.of(
                 config.get(Setting.CLUSTER_LEASE_TTL),
                 config.get(Setting.CLUSTER_GRACE).orElse(config.get(Setting.HEARTBEAT_INTERVAL)));
-        // The ownership loop and the maintenance each have a dedicated thread, because they can block on etcd for
-        // seconds.
+        // Each periodic task has a dedicated thread, because it can block on etcd for seconds.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
         SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
+        SharedTimer probeTimer = new SharedTimer("gateway-etcd-probe");
         ExecutorService background = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
                 .setNameFormat("gateway-claim-check")
                 .setDaemon(true)
@@ -106,7 +108,7 @@ final class EtcdCluster implements Cluster {
         store = new EtcdStore(
                 etcd, keys, seen, slots, List.of(membership, slots), random, EtcdStore.TimeSource.real(ticker));
         slots.releaseStaleClaims();
-        consoleStore = new EtcdConsoleStore(etcd, prefix);
+        consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness());
         resources.register(consoleStore::close);
 
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
@@ -126,9 +128,10 @@ final class EtcdCluster implements Cluster {
                 config.get(Setting.DEV),
                 maintenanceTimer);
 
+        freshnessMonitor = new FreshnessMonitor(store.freshness(), alarms, probeTimer);
         // Resources are closed in reverse order, so the store releases the slots first.
         resources.register(maintenance::saveSeenRevision);
-        List.of(background, maintenanceTimer, ownershipTimer)
+        List.of(background, probeTimer, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
     }
@@ -164,6 +167,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void join(Registry registry) {
+        freshnessMonitor.start();
         maintenance.start();
         loop.join(registry);
         this.registry = registry;
@@ -175,7 +179,8 @@ final class EtcdCluster implements Cluster {
             return Forwarding.NONE;
         }
         PeerNetwork network = new PeerNetwork(config, peers, audit.access(), audit.refusals(), reports, clock, ticker);
-        return new PeerForwarding(config, network, peers, registry, leases, threads, ticker);
+        ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());
+        return new PeerForwarding(config, network, peers, replicas, registry, leases, threads, ticker);
     }
 
     @Override

@@ -110,7 +110,7 @@ final class EtcdMaintenance {
                     "this etcd bug can cause an unnecessary failover to another gateway",
                     "upgrade etcd to 3.4.31, 3.5.13 or later");
         } catch (IOException e) {
-            log.debug("etcd health check failed", e); // OwnershipLoop already warns that etcd is unreachable
+            log.debug("etcd health check failed", e); // FreshnessMonitor raises the alarm if etcd is unreachable
         }
     }
 

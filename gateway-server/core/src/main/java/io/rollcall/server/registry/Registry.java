@@ -177,6 +177,11 @@ public final class Registry implements AutoCloseable {
         public void reloaded(Map<NamespaceName, StoredNamespace> namespaces) {
             writer.schedule(() -> namespaces.forEach(Registry.this::replace));
         }
+
+        @Override
+        public void whenApplied(Runnable task) {
+            writer.schedule(task);
+        }
     }
 
     private synchronized void promote(int slot, Ownership ownership) {

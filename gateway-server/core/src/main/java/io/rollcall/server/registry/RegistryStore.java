@@ -141,6 +141,9 @@ public interface RegistryStore extends AutoCloseable {
          * state of each namespace.
          */
         void reloaded(Map<NamespaceName, StoredNamespace> namespaces);
+
+        /** Runs a task, which must not block, once everything that was reported earlier is visible to readers. */
+        void whenApplied(Runnable task);
     }
 
     /**

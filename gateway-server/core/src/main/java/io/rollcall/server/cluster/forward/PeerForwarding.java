@@ -7,7 +7,9 @@ import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.server.cluster.peer.PeerDirectory;
+import io.rollcall.server.cluster.peer.PeerLink;
 import io.rollcall.server.cluster.peer.PeerNetwork;
+import io.rollcall.server.cluster.peer.ReplicaComparison;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.NoOwnerRetry;
@@ -42,6 +44,7 @@ public final class PeerForwarding implements Forwarding {
 
     private final PeerNetwork network;
     private final PeerDirectory directory;
+    private final ReplicaComparison replicas;
     private final Registry registry;
     private final Leases leases;
     private final SharedExecutors threads;
@@ -52,12 +55,14 @@ public final class PeerForwarding implements Forwarding {
             GatewayConfig config,
             PeerNetwork network,
             PeerDirectory directory,
+            ReplicaComparison replicas,
             Registry registry,
             Leases leases,
             SharedExecutors threads,
             Ticker ticker) {
         this.network = network;
         this.directory = directory;
+        this.replicas = replicas;
         this.registry = registry;
         this.leases = leases;
         this.threads = threads;
@@ -118,12 +123,22 @@ public final class PeerForwarding implements Forwarding {
                         writes,
                         new ForwardedHeartbeatService(registry, leases, renewer, healthyHeartbeatAge, threads.lists)
                                 .bindService(),
-                        new ForwardedActionService(actions).bindService()));
-        threads.repeat(network::checkPeers, PEER_CHECK_INTERVAL);
-        threads.repeat(
-                () -> network.links()
-                        .requestHeartbeatAges(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases)),
-                HEARTBEAT_AGE_POLL_INTERVAL);
+                        new ForwardedActionService(actions).bindService(),
+                        replicas.bindService()));
+        threads.repeat(this::checkPeers, PEER_CHECK_INTERVAL);
+        threads.repeat(this::pollHeartbeatAges, HEARTBEAT_AGE_POLL_INTERVAL);
+    }
+
+    private void checkPeers() {
+        // This order matters: peers close the links of a gateway that has lost etcd, and the check reopens them.
+        network.checkPeers();
+        replicas.compareIfOverdue(network.links());
+    }
+
+    private void pollHeartbeatAges() {
+        for (PeerLink link : network.links().all()) {
+            link.heartbeatAges(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases));
+        }
     }
 
     @Override

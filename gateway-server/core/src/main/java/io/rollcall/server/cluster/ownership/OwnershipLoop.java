@@ -36,7 +36,7 @@ public final class OwnershipLoop {
     private final MemberPublisher publisher;
     private final Roster roster;
     private final ScheduledExecutorService timer;
-    private boolean isEtcdReachable = true; // accessed only by the timer's thread
+    private boolean didTickSucceed = true; // accessed only by the timer's thread
 
     /** @param timer a dedicated thread, because the loop can block on etcd for seconds */
     public OwnershipLoop(
@@ -99,17 +99,15 @@ public final class OwnershipLoop {
     private void tickAndLog() {
         try {
             tick();
-            if (!isEtcdReachable) {
-                log.info("etcd is reachable again");
+            if (!didTickSucceed) {
+                log.info("this gateway can update its lease and membership record in etcd again");
             }
-            isEtcdReachable = true;
+            didTickSucceed = true;
         } catch (IOException e) {
-            if (isEtcdReachable) {
-                log.warn(
-                        "etcd is unreachable: {}; reads continue, and heartbeats are accepted for a limited time",
-                        e.getMessage());
+            if (didTickSucceed) {
+                log.warn("cannot update this gateway's lease, slots or membership record: {}", e.getMessage());
             }
-            isEtcdReachable = false;
+            didTickSucceed = false;
         }
     }
 

@@ -4,10 +4,12 @@ import io.grpc.Attributes;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
+import io.rollcall.peer.PeerReplicaServiceGrpc;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalListener;
@@ -22,6 +24,9 @@ import javax.net.ssl.SSLSession;
  * Admits only calls from gateways of this gateway cluster. A peer must have a valid certificate and be registered as
  * running in the shared store. Every call and every stream message is checked, so a revoked gateway loses access
  * immediately.
+ *
+ * <p>Only the {@link ReplicaComparison} admits a gateway that is not registered, because the gateways that need this
+ * service have lost etcd, and their registration expires.
  */
 final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");
@@ -58,20 +63,20 @@ final class PeerInterceptor extends ServerTransportFilter implements ServerInter
 
     private void admit(ServerCall<?, ?> call) {
         try {
-            requireValidPeer(call.getAttributes());
+            requireValidPeer(call.getAttributes(), call.getMethodDescriptor());
         } catch (RefusedException e) {
             refusals.onRefused(call.getAttributes(), call.getMethodDescriptor().getFullMethodName(), e);
             throw e;
         }
     }
 
-    private void requireValidPeer(Attributes connection) {
+    private void requireValidPeer(Attributes connection, MethodDescriptor<?, ?> method) {
         PeerTrust.Peer peer = connection.get(PEER);
         if (peer == null) {
             throw Refusal.CERTIFICATE_REQUIRED.because("the peer port accepts only gateways of this gateway cluster");
         }
         peer.requireValid();
-        if (!isRunning.test(peer.id())) {
+        if (!isRunning.test(peer.id()) && !PeerReplicaServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             throw Refusal.NOT_PERMITTED.because(peer.id() + " is not a running member of this gateway cluster");
         }
     }

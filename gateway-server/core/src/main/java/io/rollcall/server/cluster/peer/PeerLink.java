@@ -9,7 +9,10 @@ import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.HeartbeatAgesReply;
 import io.rollcall.peer.HeartbeatAgesRequest;
+import io.rollcall.peer.LatestChangesReply;
+import io.rollcall.peer.LatestChangesRequest;
 import io.rollcall.peer.PeerConsoleServiceGrpc;
+import io.rollcall.peer.PeerReplicaServiceGrpc;
 import io.rollcall.peer.PeerServiceGrpc;
 import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.error.RefusedException;
@@ -96,22 +99,32 @@ public final class PeerLink implements AutoCloseable {
      * Requests from the peer a list of the nodes that have not sent a heartbeat recently. The list covers only the
      * namespaces that the peer owns.
      */
-    void heartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
-        PeerServiceGrpc.newStub(channel)
-                .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), new StreamObserver<>() {
-                    @Override
-                    public void onNext(HeartbeatAgesReply reply) {
-                        onReply.accept(reply);
-                    }
+    public void heartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
+        PeerServiceGrpc.newStub(channel).heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), polled(onReply));
+    }
 
-                    @Override
-                    public void onError(Throwable failure) {
-                        log.debug("failed to fetch the nodes' last heartbeat times from a peer gateway", failure);
-                    }
+    /** Requests the revisions of the latest changes that the peer has received from etcd. */
+    void latestChanges(Consumer<LatestChangesReply> onReply) {
+        PeerReplicaServiceGrpc.newStub(channel)
+                .latestChanges(LatestChangesRequest.getDefaultInstance(), polled(onReply));
+    }
 
-                    @Override
-                    public void onCompleted() {}
-                });
+    /** Receives the reply to a request that is repeated periodically, so a failure needs no further handling. */
+    private static <R> StreamObserver<R> polled(Consumer<R> onReply) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(R reply) {
+                onReply.accept(reply);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                log.debug("a periodic request to a peer gateway failed", failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
     }
 
     /**

@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ManagedChannel;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
-import io.rollcall.peer.HeartbeatAgesReply;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -122,16 +120,9 @@ public final class PeerLinks implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Requests from each peer a list of the nodes that have not sent a heartbeat to that peer recently. Call this
-     * method every few seconds.
-     */
-    public void requestHeartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
-        List<PeerLink> open;
-        synchronized (this) {
-            open = List.copyOf(links.values());
-        }
-        open.forEach(link -> link.heartbeatAges(onReply));
+    /** Returns the current links to all peers, including peers that are not responding. */
+    public synchronized List<PeerLink> all() {
+        return List.copyOf(links.values());
     }
 
     @Override

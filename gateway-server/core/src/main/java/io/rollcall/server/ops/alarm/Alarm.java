@@ -93,6 +93,16 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         ETCD_ROLLED_BACK,
         /**
+         * This gateway cannot reach etcd, or etcd has no quorum. The gateway reports its state as stale, and refuses all
+         * requests if another gateway has newer state.
+         */
+        ETCD_UNREACHABLE,
+        /**
+         * etcd responds, but this gateway does not apply changes fast enough to stay current. The effect is the same as
+         * for {@code etcd_unreachable}.
+         */
+        REPLICA_LAG,
+        /**
          * The etcd cluster has exceeded its storage quota. Writes are refused and no gateway can join, while reads and
          * heartbeats continue.
          */

@@ -16,6 +16,11 @@ public interface Etcd extends AutoCloseable {
     /** Reads keys with a linearizable read. */
     RangeResponse range(RangeRequest request) throws EtcdException;
 
+    /** Returns etcd's current revision, using a linearizable read of a key that this gateway may read. */
+    default long revision(ByteString key) throws EtcdException {
+        return range(Requests.get(key)).getHeader().getRevision();
+    }
+
     TxnResponse txn(TxnRequest request) throws EtcdException;
 
     /** Compacts the key history, discarding values that were superseded before the given revision. */
@@ -49,6 +54,12 @@ public interface Etcd extends AutoCloseable {
     interface Listener {
         /** @param events the events in revision order; an event may be delivered twice */
         void changed(List<Event> events);
+
+        /**
+         * Called several times per second with a revision up to which all events have been delivered. Older etcd
+         * versions can report a revision while some of its events are still queued, so never resume a watch from it.
+         */
+        default void progressed(long revision) {}
 
         /** Called when the watch has stopped because the events before the given revision were compacted. */
         void compacted(long revision);

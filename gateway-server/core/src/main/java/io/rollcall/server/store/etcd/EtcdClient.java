@@ -91,6 +91,14 @@ public final class EtcdClient implements Etcd {
         }
     }
 
+    /** Unlike {@link #range}, makes one attempt with a short timeout, so that a hung member is noticed quickly. */
+    @Override
+    public long revision(ByteString key) throws EtcdException {
+        return call(KVGrpc.getRangeMethod(), Requests.get(key), CALL_TIMEOUT)
+                .getHeader()
+                .getRevision();
+    }
+
     @Override
     public TxnResponse txn(TxnRequest request) throws EtcdException {
         return call(KVGrpc.getTxnMethod(), request, CALL_TIMEOUT);

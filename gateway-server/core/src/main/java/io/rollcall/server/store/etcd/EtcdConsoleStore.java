@@ -32,13 +32,15 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
 
     private final Etcd etcd;
     private final EtcdKeys keys;
+    private final ReplicaFreshness freshness;
     private final List<WatchedRecords> watched = new ArrayList<>();
     private volatile boolean isClosed;
 
-    /** @param prefix the prefix of all keys; must end with a slash */
-    public EtcdConsoleStore(Etcd etcd, String prefix) {
+    /** @param freshness is notified of the progress of this store's watches */
+    public EtcdConsoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
         this.etcd = etcd;
-        this.keys = new EtcdKeys(prefix);
+        this.keys = keys;
+        this.freshness = freshness;
     }
 
     @Override
@@ -57,6 +59,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         private final ByteString prefix;
         private final String kind;
         private final Listener listener;
+        private final ReplicaFreshness.Cursor cursor;
         private Map<String, String> cache = Map.of();
         private long nextRevision;
         private volatile Etcd.@Nullable WatchHandle watchHandle;
@@ -65,6 +68,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
             this.prefix = keys.console(kind.name());
             this.kind = kind.name();
             this.listener = listener;
+            this.cursor = freshness.cursor(prefix);
         }
 
         Map<String, String> read() throws IOException {
@@ -75,6 +79,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         }
 
         void watch() {
+            cursor.advance(nextRevision - 1, nextRevision - 1);
             watchHandle = etcd.watch(prefix, nextRevision, this);
         }
 
@@ -96,6 +101,13 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                     log.error("cannot read the console record of kind {} with key {} from etcd", kind, key, e);
                 }
             }
+            long latest = events.get(events.size() - 1).getKv().getModRevision();
+            cursor.advance(latest, latest);
+        }
+
+        @Override
+        public void progressed(long revision) {
+            cursor.advance(revision);
         }
 
         private void report(String key, @Nullable String json) {

@@ -59,6 +59,7 @@ public final class EtcdStore implements RegistryStore {
     private final SecureRandom random;
     private final TimeSource timeSource;
     private final CommitFence slots;
+    private final ReplicaFreshness freshness;
     private final Replica replica;
     private final StoredFormat format;
     /** This gateway's most recent claim on each slot, by slot number. */
@@ -123,7 +124,8 @@ public final class EtcdStore implements RegistryStore {
         this.timeSource = timeSource;
         this.slots = slots;
         this.format = new StoredFormat(etcd, keys, timeSource);
-        this.replica = new Replica(etcd, keys, format, listeners, slots::abandon);
+        this.freshness = new ReplicaFreshness(etcd, keys, timeSource);
+        this.replica = new Replica(etcd, keys, format, listeners, freshness, slots::abandon);
         this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
     }
 
@@ -144,6 +146,11 @@ public final class EtcdStore implements RegistryStore {
 
     private Claim claim(int slot) {
         return claims.getOrDefault(slot, unclaimed);
+    }
+
+    @Override
+    public ReplicaFreshness freshness() {
+        return freshness;
     }
 
     @Override

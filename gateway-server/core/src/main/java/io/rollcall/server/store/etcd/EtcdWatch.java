@@ -30,15 +30,15 @@ import org.slf4j.LoggerFactory;
  * the last delivered revision.
  *
  * <p>A hung member keeps its connection open but sends nothing. To detect this, the watch sends a progress request
- * every second, and fails over if the member does not respond.
+ * four times per second, and fails over if the member does not respond.
  *
  * <p>Threading: the timer thread sends requests, and gRPC threads receive responses. Only one watch stream
  * ({@link Attempt}) is active at a time.
  */
 final class EtcdWatch implements Etcd.WatchHandle {
     private static final Logger log = LoggerFactory.getLogger(EtcdWatch.class);
-    private static final Duration PROGRESS_TIMEOUT = Duration.ofMillis(2_500);
-    private static final long SECOND_MILLIS = 1_000;
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
+    private static final long TICK_MILLIS = 250;
     private static final long RETRY_MILLIS = 200;
 
     /**
@@ -70,7 +70,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
         this.nextRevision = from;
         this.listener = listener;
         this.timer = timer;
-        this.ticks = timer.scheduleWithFixedDelay(this::tick, SECOND_MILLIS, SECOND_MILLIS, TimeUnit.MILLISECONDS);
+        this.ticks = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static Metadata requireLeader() {
@@ -230,6 +230,8 @@ final class EtcdWatch implements Etcd.WatchHandle {
                 // a reconnected watch must start at that revision again.
                 nextRevision = response.getFragment() ? last : last + 1;
             }
+        } else if (!response.getCreated()) {
+            listener.progressed(response.getHeader().getRevision());
         }
     }
 

@@ -32,10 +32,12 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private final EtcdKeys keys;
     private final StoredFormat format;
     private final List<KeyListener> listeners;
+    private final ReplicaFreshness.Cursor cursor;
     private final Runnable onStop;
     private final Map<NamespaceName, LatestCommit> commits = new ConcurrentHashMap<>();
     private volatile @Nullable Follower follower;
     private volatile long appliedRevision;
+    private volatile long cursorRevision;
     private volatile Etcd.@Nullable WatchHandle watchHandle;
     private volatile boolean isClosed;
     private volatile boolean isRolledBack;
@@ -50,11 +52,18 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private record LatestCommit(long etcdRevision, long revision) {}
 
     /** @param onStop runs when etcd was rolled back or has a format that this gateway version cannot read */
-    Replica(Etcd etcd, EtcdKeys keys, StoredFormat format, List<KeyListener> listeners, Runnable onStop) {
+    Replica(
+            Etcd etcd,
+            EtcdKeys keys,
+            StoredFormat format,
+            List<KeyListener> listeners,
+            ReplicaFreshness freshness,
+            Runnable onStop) {
         this.etcd = etcd;
         this.keys = keys;
         this.format = format;
         this.listeners = List.copyOf(listeners);
+        this.cursor = freshness.cursor(keys.watched());
         this.onStop = onStop;
     }
 
@@ -80,6 +89,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     private void watchAfter(Snapshot snapshot) {
+        advanceCursor(snapshot.revision(), snapshot.revision());
         listeners.forEach(listener -> listener.reset(snapshot.watched(), snapshot.revision()));
         synchronized (this) {
             if (!isClosed) {
@@ -111,9 +121,13 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     @Override
     public void changed(List<Event> events) {
+        long latestCommit = 0;
         for (Event event : events) {
             try {
                 changed(event);
+                if (event.getKv().getKey().startsWith(keys.commits())) {
+                    latestCommit = event.getKv().getModRevision();
+                }
             } catch (StoredFormat.TooNewException e) {
                 stopAsOutdated(e);
                 return;
@@ -123,6 +137,20 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 return;
             }
         }
+        advanceCursor(appliedRevision, latestCommit);
+    }
+
+    @Override
+    public void progressed(long revision) {
+        if (revision > cursorRevision) {
+            advanceCursor(revision, 0);
+        }
+    }
+
+    /** The follower applies commits on another thread, which may be blocked. Until then, the commits do not count. */
+    private void advanceCursor(long revision, long latestCommit) {
+        cursorRevision = revision;
+        Objects.requireNonNull(follower).whenApplied(() -> cursor.advance(revision, latestCommit));
     }
 
     private void changed(Event event) throws IOException {
@@ -193,6 +221,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void stopAfterRollback(String reason) {
         isRolledBack = true;
+        cursor.stop();
         onStop.run();
         log.error("etcd was rolled back ({}); this gateway makes no more changes until it is restarted", reason);
     }
@@ -204,6 +233,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
      */
     private void stopAsOutdated(StoredFormat.TooNewException cause) {
         isOutdated = true;
+        cursor.stop();
         onStop.run();
         close();
         log.error("this gateway has stopped replicating and writing: {}", cause.getMessage());

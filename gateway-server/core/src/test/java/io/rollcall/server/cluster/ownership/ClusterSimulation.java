@@ -46,6 +46,7 @@ import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.FakeEtcd;
+import io.rollcall.server.store.etcd.ReplicaFreshness;
 import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.testing.ManualCall;
 import java.io.IOException;
@@ -112,6 +113,7 @@ final class ClusterSimulation {
     private final TreeMap<Long, Committed> truth = new TreeMap<>();
 
     private final ElectionChecker elections = new ElectionChecker(this::require);
+    private final FreshnessChecker staleness = new FreshnessChecker(this::require);
     private final Map<Session, Long> endedAt = new HashMap<>();
     /** For each history branch (comparable to a PostgreSQL timeline), the id of the gateway that started the branch. */
     private final Map<Long, String> branches = new HashMap<>();
@@ -213,6 +215,9 @@ final class ClusterSimulation {
             require(
                     gateway.revision() == last,
                     gateway + " ended at revision " + gateway.revision() + ", but etcd is at revision " + last);
+            if (gateway.process != null) {
+                staleness.converged(gateway.process.freshness());
+            }
         }
         truth.forEach((revision, committed) -> requireAudited(revision, committed.by()));
         if (violation != null) {
@@ -244,6 +249,7 @@ final class ClusterSimulation {
             }
         }
         for (Gateway gateway : gateways) {
+            gateway.checkFreshness();
             gateway.step();
         }
         if (!isConverging) {
@@ -312,6 +318,7 @@ final class ClusterSimulation {
             for (LogEntry entry : commit.entries()) {
                 truth.put(entry.revision(), new Committed(entry, by));
                 elections.committed(entry.change());
+                staleness.committed(entry.revision(), now);
                 entry.change().ended().ifPresent(end -> end(entry.change(), end));
             }
             logEvent("etcd has revision " + commit.revision() + " by " + by + " "
@@ -398,6 +405,10 @@ final class ClusterSimulation {
                         new SteppedRegistry(cluster.store, this, List.of(ALPHA), List.of(leases, this), Gateway.this);
                 exposedRevision = registry.registry().of(ALPHA).state().revision();
                 sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this);
+            }
+
+            ReplicaFreshness freshness() {
+                return cluster.store.freshness();
             }
 
             CompletableFuture<Boolean> heartbeat(NodeId node, long incarnation) {
@@ -576,6 +587,30 @@ final class ClusterSimulation {
             startAt = now + random.nextInt(60) * STEP;
         }
 
+        /** Runs the etcd probe and the comparison with a peer, which continue while the other threads are blocked. */
+        void checkFreshness() {
+            Process running = process;
+            if (running == null || now < pausedUntil) {
+                return;
+            }
+            ReplicaFreshness freshness = running.freshness();
+            staleness.exposed(revision(), freshness, now);
+            if (!isPartitioned() && now / STEP % 3 == index) {
+                try {
+                    freshness.probe();
+                } catch (EtcdException e) {
+                    throw new AssertionError("reads fail only during a partition", e);
+                }
+            }
+            if (freshness.isOverdue()) {
+                Gateway peer = gateways[random.nextInt(GATEWAYS)];
+                if (peer != this && peer.isReachable()) {
+                    freshness.compareWith(peer.process.freshness().latestChanges());
+                    staleness.compared(revision(), freshness, peer.revision(), peer.process.freshness(), now);
+                }
+            }
+        }
+
         void step() {
             if (isBusy || now < pausedUntil || (process == null && now < startAt)) {
                 return;
@@ -655,6 +690,7 @@ final class ClusterSimulation {
                     listener.compacted(etcd.compactedTo() + 1);
                     return;
                 }
+                long revision = etcd.revision();
                 List<Event> events = etcd.since(prefix, next);
                 List<Event> delivered = events.subList(0, Math.min(maxEvents, events.size()));
                 if (!delivered.isEmpty()) {
@@ -664,6 +700,9 @@ final class ClusterSimulation {
                     // duplicate events.
                     next = delivered.size() == events.size() && !chance(0.1) ? last + 1 : last;
                     listener.changed(delivered);
+                }
+                if (!isClosed && delivered.size() == events.size()) {
+                    listener.progressed(revision);
                 }
             }
 

@@ -38,7 +38,7 @@ class EtcdConsoleStoreTest {
 
     @Test
     void missedChanges_areReported_evenIfTheFirstReloadFails() throws IOException {
-        EtcdConsoleStore store = new EtcdConsoleStore(etcd, "/rollcall/");
+        EtcdConsoleStore store = StoreInternals.consoleStore(etcd, "/rollcall/");
         overwrite(store, Kind.CERTIFICATE_BLOCK, "kept", "1");
         overwrite(store, Kind.CERTIFICATE_BLOCK, "undone", "2");
         Map<String, String> reported = new HashMap<>();
@@ -55,7 +55,7 @@ class EtcdConsoleStoreTest {
 
     @Test
     void writeBetweenTheComparisonAndTheTransaction_isNotOverwritten() throws IOException {
-        EtcdConsoleStore other = new EtcdConsoleStore(etcd, "/rollcall/");
+        EtcdConsoleStore other = StoreInternals.consoleStore(etcd, "/rollcall/");
         EtcdConsoleStore store = withFirstTransaction(request -> {
             overwrite(other, Kind.ACCOUNT, "anna", "reset");
             return etcd.txn(request);
@@ -75,7 +75,7 @@ class EtcdConsoleStoreTest {
 
     @Test
     void retryOfAWrite_doesNotUndoALaterWrite() throws IOException {
-        EtcdConsoleStore other = new EtcdConsoleStore(etcd, "/rollcall/");
+        EtcdConsoleStore other = StoreInternals.consoleStore(etcd, "/rollcall/");
         EtcdConsoleStore store = withFirstTransaction(request -> {
             etcd.txn(request);
             overwrite(other, Kind.ACCOUNT, "anna", "reset");
@@ -92,7 +92,7 @@ class EtcdConsoleStoreTest {
     /** Returns another gateway's store, whose first transaction is replaced with the given code. */
     private EtcdConsoleStore withFirstTransaction(Transaction first) {
         ReliableEtcd shared = etcd;
-        return new EtcdConsoleStore(
+        return StoreInternals.consoleStore(
                 new ReliableEtcd() {
                     private int transactions;
 

@@ -131,6 +131,11 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
         reloads.add(namespaces);
     }
 
+    @Override
+    public void whenApplied(Runnable task) {
+        task.run();
+    }
+
     /** Simulates a crash by stopping the lease keepalives without giving up ownership of any namespace. */
     void crash() {
         ticks.shutdownNow();

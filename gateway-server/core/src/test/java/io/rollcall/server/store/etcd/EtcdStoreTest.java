@@ -55,7 +55,8 @@ class EtcdStoreTest extends RegistryStoreContract {
     void consoleWritesOfTwoGateways_areConditional() throws Exception {
         try (EtcdClient first = client(SharedEtcd.get());
                 EtcdClient second = client(SharedEtcd.get())) {
-            ConsoleStoreContract.verify(new EtcdConsoleStore(first, prefix), new EtcdConsoleStore(second, prefix));
+            ConsoleStoreContract.verify(
+                    StoreInternals.consoleStore(first, prefix), StoreInternals.consoleStore(second, prefix));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
@@ -24,6 +25,12 @@ public final class StoreInternals {
         Commit commit = Commit.read(namespace.get(), value.getValue());
         return Optional.of(new DecodedCommit(
                 commit.firstRevision(), commit.revision(), commit.branch(), commit.entries(NodeMap.empty())));
+    }
+
+    /** Returns a console store that does not belong to a gateway. */
+    public static EtcdConsoleStore consoleStore(Etcd etcd, String prefix) {
+        EtcdKeys keys = new EtcdKeys(prefix);
+        return new EtcdConsoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, Ticker.systemTicker()));
     }
 
     /** Returns the state of a gateway that has never connected to a registry. */

@@ -1,0 +1,67 @@
+package io.rollcall.server.cluster;
+
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.etcd.ReplicaFreshness;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Probes etcd so that this gateway's state stays confirmed, and raises an alarm while that state is stale (R2). */
+final class FreshnessMonitor {
+    private static final String EFFECT =
+            "this gateway reports its state as stale, and refuses all requests if another" + " gateway has newer state";
+
+    /** After an outage or a pause, the watches need a moment to catch up, which is no reason for an alarm. */
+    private static final int CATCH_UP_PROBES = 8;
+
+    private final ReplicaFreshness freshness;
+    private final Alarms alarms;
+    private final ScheduledExecutorService timer;
+
+    /** The first error of the current outage, or null. Later errors would change the alarm, and so be logged. */
+    private @Nullable String failure;
+
+    private long laggingProbes;
+
+    /** @param timer a dedicated thread, because a delayed probe would make the state stale */
+    FreshnessMonitor(ReplicaFreshness freshness, Alarms alarms, ScheduledExecutorService timer) {
+        this.freshness = freshness;
+        this.alarms = alarms;
+        this.timer = timer;
+    }
+
+    void start() {
+        var unused = timer.scheduleWithFixedDelay(
+                this::check, 0, ReplicaFreshness.PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    void check() {
+        probe();
+        boolean isStale = !freshness.age().isZero();
+        laggingProbes = isStale && failure == null ? laggingProbes + 1 : 0;
+        alarms.raiseIf(
+                isStale && failure != null,
+                AlarmType.ETCD_UNREACHABLE,
+                "etcd is unreachable or has no quorum (" + failure + ")",
+                EFFECT,
+                "check this gateway's connection to etcd, and that a majority of the etcd members are running");
+        alarms.raiseIf(
+                laggingProbes > CATCH_UP_PROBES,
+                AlarmType.REPLICA_LAG,
+                "etcd responds, but this gateway has not applied the latest changes",
+                EFFECT,
+                "check the other alarms, and the CPU and disk load of this gateway and of the etcd members");
+    }
+
+    private void probe() {
+        try {
+            freshness.probe();
+            failure = null;
+        } catch (EtcdException e) {
+            failure = Objects.requireNonNullElse(failure, String.valueOf(e.getMessage()));
+        }
+    }
+}

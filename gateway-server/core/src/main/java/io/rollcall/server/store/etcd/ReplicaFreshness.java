@@ -1,0 +1,155 @@
+package io.rollcall.server.store.etcd;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.rollcall.server.registry.Freshness;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * Measures how far this gateway's copy of the state in etcd is behind (R2). The copy is maintained by several watches,
+ * each of which reports to a {@link Cursor}.
+ *
+ * <p>A quiet watch proves nothing, because its etcd member may be partitioned or slow. The gateway therefore
+ * {@linkplain #probe probes} etcd with a linearizable read, whose revision covers every change that was committed
+ * before the read was sent. Once all cursors have reached that revision, the copy is <i>confirmed</i> as of the send
+ * time. No write is needed, so this also works while etcd is full.
+ *
+ * <p>Thread-safe.
+ */
+public final class ReplicaFreshness implements Freshness {
+    /** The interval at which {@link #probe} should be called. */
+    public static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
+
+    /**
+     * The time without a confirmation after which the copy is stale. This is long enough to fail over from a hung etcd
+     * member, and short enough to end the streams of a revoked caller within 5 s (I2).
+     */
+    public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
+
+    /** Peers are consulted earlier, so that their replies have arrived by the time the copy becomes stale. */
+    private static final Duration CONSULT_PEERS_AFTER = Duration.ofMillis(1_500);
+
+    /** Dropping the oldest probes only makes a copy that lags by more than 16 s appear older than it is. */
+    private static final int MAX_UNCONFIRMED_PROBES = 64;
+
+    private final Etcd etcd;
+    private final EtcdKeys keys;
+    private final Ticker ticker;
+
+    // This object's lock guards the collections, the cursors' fields, and all writes to the volatile fields.
+    private final Map<String, Cursor> cursors = new HashMap<>();
+    private final Queue<Probe> unconfirmed = new ArrayDeque<>();
+    private volatile long confirmedAt;
+    private volatile boolean lacksPeerChange;
+
+    private record Probe(long sentAt, long revision) {}
+
+    /** Create this object before loading any state, because the state counts as confirmed at the time of this call. */
+    public ReplicaFreshness(Etcd etcd, EtcdKeys keys, Ticker ticker) {
+        this.etcd = etcd;
+        this.keys = keys;
+        this.ticker = ticker;
+        this.confirmedAt = ticker.read();
+    }
+
+    /** The position of one watch. All numbers are etcd revisions. */
+    final class Cursor {
+        private long applied;
+        private long latestChange;
+        private long latestPeerChange;
+        private boolean isStopped;
+
+        private Cursor() {}
+
+        /** Records that all changes up to the revision are visible to readers. */
+        void advance(long revision) {
+            advance(revision, 0);
+        }
+
+        /**
+         * Like {@link #advance(long)}, and also records a change that a peer must have in order to keep serving.
+         *
+         * @param changeRevision the revision of that change, or 0 if there was none. A snapshot does not show when keys
+         *     were deleted, so it counts as a change at its own revision.
+         */
+        void advance(long revision, long changeRevision) {
+            synchronized (ReplicaFreshness.this) {
+                applied = Math.max(applied, revision);
+                latestChange = Math.max(latestChange, changeRevision);
+                update();
+            }
+        }
+
+        /** Records that replication has stopped permanently, so that the copy is never confirmed again. */
+        void stop() {
+            synchronized (ReplicaFreshness.this) {
+                isStopped = true;
+            }
+        }
+    }
+
+    /** Returns the cursor for the watch on a key prefix. A new cursor must advance before the next confirmation. */
+    synchronized Cursor cursor(ByteString prefix) {
+        return cursors.computeIfAbsent(prefix.toStringUtf8(), unused -> new Cursor());
+    }
+
+    /** Reads etcd's current revision. Must be called from one thread, and blocks for up to two seconds. */
+    public void probe() throws EtcdException {
+        long sentAt = ticker.read();
+        long revision = etcd.revision(keys.meta());
+        synchronized (this) {
+            if (unconfirmed.size() == MAX_UNCONFIRMED_PROBES) {
+                unconfirmed.remove();
+            }
+            unconfirmed.add(new Probe(sentAt, revision));
+            update();
+        }
+    }
+
+    private void update() {
+        while (!unconfirmed.isEmpty() && isApplied(unconfirmed.element().revision())) {
+            confirmedAt = unconfirmed.remove().sentAt();
+        }
+        lacksPeerChange = cursors.values().stream().anyMatch(cursor -> cursor.applied < cursor.latestPeerChange);
+    }
+
+    private boolean isApplied(long revision) {
+        return cursors.values().stream().allMatch(cursor -> !cursor.isStopped && cursor.applied >= revision);
+    }
+
+    /** Returns the revision of the latest change in the copy, for each watched key prefix. */
+    public synchronized Map<String, Long> latestChanges() {
+        return Map.copyOf(Maps.transformValues(cursors, cursor -> cursor.latestChange));
+    }
+
+    /** Returns whether a confirmation is overdue, in which case the caller should fetch the peers' latest changes. */
+    public boolean isOverdue() {
+        return ticker.read() - confirmedAt > CONSULT_PEERS_AFTER.toNanos();
+    }
+
+    /**
+     * Records the {@link #latestChanges} of a peer that uses the same registry. The report stays in effect until this
+     * gateway has received those changes, even if the peer exits.
+     */
+    public synchronized void compareWith(Map<String, Long> peerChanges) {
+        cursors.forEach((prefix, cursor) ->
+                cursor.latestPeerChange = Math.max(cursor.latestPeerChange, peerChanges.getOrDefault(prefix, 0L)));
+        update();
+    }
+
+    @Override
+    public Duration age() {
+        long nanos = ticker.read() - confirmedAt;
+        return nanos > STALE_AFTER.toNanos() ? Duration.ofNanos(nanos) : Duration.ZERO;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return lacksPeerChange && !age().isZero();
+    }
+}

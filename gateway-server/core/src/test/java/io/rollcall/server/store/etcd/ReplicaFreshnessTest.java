@@ -1,0 +1,113 @@
+package io.rollcall.server.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.etcd.Event;
+import io.rollcall.https.TestTicker;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the freshness of a console store's watches. The simulation covers the registry's watch. */
+class ReplicaFreshnessTest {
+    private static final Duration LONG = ReplicaFreshness.STALE_AFTER.plusMillis(1);
+
+    private final ReliableEtcd etcd = new ReliableEtcd();
+    private final EtcdKeys keys = new EtcdKeys("/rollcall/");
+    private final TestTicker clock = new TestTicker();
+    private final ReplicaFreshness own = new ReplicaFreshness(etcd, keys, clock);
+    private final ReplicaFreshness peer = new ReplicaFreshness(etcd, keys, clock);
+    private final EtcdConsoleStore peerStore = new EtcdConsoleStore(etcd, keys, peer);
+    private Etcd.Listener accounts;
+    private Etcd.Listener blocks;
+    private Etcd.Listener peerAccounts;
+
+    @BeforeEach
+    void load() throws IOException {
+        EtcdConsoleStore store = new EtcdConsoleStore(etcd, keys, own);
+        accounts = watch(store, Kind.ACCOUNT);
+        blocks = watch(store, Kind.CERTIFICATE_BLOCK);
+        peerAccounts = watch(peerStore, Kind.ACCOUNT);
+    }
+
+    private Etcd.Listener watch(EtcdConsoleStore store, Kind kind) throws IOException {
+        var unused = store.all(kind, (key, json) -> {});
+        return etcd.listeners.get(etcd.listeners.size() - 1);
+    }
+
+    private List<Event> addAccountAtThePeer() throws IOException {
+        assertThat(peerStore.commit(List.of(new ConsoleStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
+                .isTrue();
+        List<Event> events = etcd.etcd.since(keys.consoleRecords(), etcd.etcd.revision());
+        peerAccounts.changed(events);
+        return events;
+    }
+
+    @Test
+    void r2_theStateIsConfirmed_onlyWhenEveryWatchHasReachedTheProbe() throws IOException {
+        List<Event> events = addAccountAtThePeer();
+        clock.advance(LONG);
+        own.probe();
+        accounts.changed(events);
+        assertThat(own.age()).isEqualTo(LONG);
+
+        blocks.progressed(etcd.etcd.revision());
+        assertThat(own.age()).isZero();
+    }
+
+    @Test
+    void r2_aLateConfirmation_countsFromWhenTheProbeWasSent() throws IOException {
+        List<Event> events = addAccountAtThePeer();
+        clock.advance(Duration.ofSeconds(1));
+        own.probe();
+        clock.advance(LONG);
+        accounts.changed(events);
+        blocks.progressed(etcd.etcd.revision());
+        assertThat(own.age()).isEqualTo(LONG);
+    }
+
+    @Test
+    void r2_progressWithoutAProbe_confirmsNothing() {
+        clock.advance(LONG);
+        accounts.progressed(etcd.etcd.revision());
+        blocks.progressed(etcd.etcd.revision());
+        assertThat(own.age()).isEqualTo(LONG);
+    }
+
+    @Test
+    void i2_aStaleGateway_isBehindUntilItHasThePeersChange() throws IOException {
+        List<Event> events = addAccountAtThePeer();
+        own.compareWith(peer.latestChanges());
+        assertThat(own.isBehind()).as("within the normal replication delay").isFalse();
+
+        clock.advance(LONG);
+        assertThat(own.isBehind()).isTrue();
+        own.compareWith(Map.of());
+        assertThat(own.isBehind()).as("after the report of another stale peer").isTrue();
+
+        accounts.changed(events);
+        assertThat(own.isBehind()).isFalse();
+        assertThat(own.age()).isEqualTo(LONG);
+    }
+
+    @Test
+    void r2_aPeerThatOnlySawUnrelatedWrites_doesNotPutTheGatewayBehind() {
+        peerAccounts.progressed(etcd.etcd.revision() + 10);
+        clock.advance(LONG);
+        own.compareWith(peer.latestChanges());
+        assertThat(own.isBehind()).isFalse();
+    }
+
+    @Test
+    void r2_aStoppedReplica_isNeverConfirmed() throws IOException {
+        own.cursor(keys.console(Kind.ACCOUNT.name())).stop();
+        clock.advance(LONG);
+        own.probe();
+        assertThat(own.age()).isEqualTo(LONG);
+    }
+}
