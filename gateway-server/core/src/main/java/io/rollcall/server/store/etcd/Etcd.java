@@ -55,10 +55,7 @@ public interface Etcd extends AutoCloseable {
         /** @param events the events in revision order; an event may be delivered twice */
         void changed(List<Event> events);
 
-        /**
-         * Called several times per second with a revision up to which all events have been delivered. Older etcd
-         * versions can report a revision while some of its events are still queued, so never resume a watch from it.
-         */
+        /** Called several times per second with a revision up to which all events have been delivered. */
         default void progressed(long revision) {}
 
         /** Called when the watch has stopped because the events before the given revision were compacted. */

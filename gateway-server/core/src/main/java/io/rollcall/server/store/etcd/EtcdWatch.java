@@ -89,6 +89,8 @@ final class EtcdWatch implements Etcd.WatchHandle {
         private volatile long lastResponseAt = System.nanoTime();
         private volatile boolean isDelivering;
         private @Nullable StreamObserver<WatchRequest> requests;
+        private boolean wasProgress; // this field and the next one are accessed only while handling a response
+        private boolean hasCaughtUp;
 
         Attempt(ManagedChannel member) {
             this.member = member;
@@ -113,6 +115,18 @@ final class EtcdWatch implements Etcd.WatchHandle {
         @Override
         public void onCompleted() {
             failed(this);
+        }
+
+        /**
+         * Returns whether the response is a progress report that can be trusted. While a new watch has a backlog, etcd
+         * 3.4.23 reports progress before the events (findings/etcd-watch-progress-overtakes-events.sh). The backlog
+         * counts as delivered once two reports have arrived without an event in between.
+         */
+        boolean reportsProgress(WatchResponse response) {
+            boolean isProgress = response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled();
+            hasCaughtUp |= isProgress && wasProgress;
+            wasProgress = isProgress;
+            return isProgress && hasCaughtUp;
         }
 
         boolean isUnresponsive() {
@@ -213,8 +227,10 @@ final class EtcdWatch implements Etcd.WatchHandle {
             }
             expected = nextRevision;
         }
-        // Check for cancellation first, because etcd also marks a refused watch as created.
-        if (response.getCanceled()) {
+        if (source.reportsProgress(response)) {
+            listener.progressed(response.getHeader().getRevision());
+        } else if (response.getCanceled()) {
+            // This check must precede the next one, because etcd also marks a refused watch as created.
             handleCancellation(source, response);
         } else if (response.getCreated() && response.getHeader().getRevision() < expected - 1) {
             // This etcd member is behind: its revision is lower than one that this watch has already delivered. etcd
@@ -230,8 +246,6 @@ final class EtcdWatch implements Etcd.WatchHandle {
                 // a reconnected watch must start at that revision again.
                 nextRevision = response.getFragment() ? last : last + 1;
             }
-        } else if (!response.getCreated()) {
-            listener.progressed(response.getHeader().getRevision());
         }
     }
 

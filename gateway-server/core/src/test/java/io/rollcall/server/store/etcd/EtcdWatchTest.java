@@ -47,6 +47,7 @@ class EtcdWatchTest {
     private final CountDownLatch listenerGate = new CountDownLatch(1);
     private volatile long memberRevision = 990;
     private volatile long clusterRevision = 1_000;
+    private volatile StreamObserver<WatchResponse> latestStream;
     private Server server;
     private EtcdClient client;
 
@@ -57,6 +58,7 @@ class EtcdWatchTest {
     private final class FakeWatchService extends WatchGrpc.WatchImplBase {
         @Override
         public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
+            latestStream = out;
             watches.incrementAndGet();
             return new StreamObserver<>() {
                 @Override
@@ -120,6 +122,11 @@ class EtcdWatchTest {
         }
 
         @Override
+        public void progressed(long revision) {
+            callbacks.add("progressed to " + revision);
+        }
+
+        @Override
         public void compacted(long revision) {
             callbacks.add("compacted");
         }
@@ -168,6 +175,20 @@ class EtcdWatchTest {
         assertThat(headers)
                 .as("every watch sets the hasleader header, so that a partitioned member cancels it")
                 .containsOnly("true");
+    }
+
+    @Test
+    void r2_progressThatOvertakesTheBacklog_isIgnored() {
+        listenerGate.countDown();
+        watch(500);
+        await().until(() -> callbacks.contains("changed 500"));
+        WatchResponse progress = WatchResponse.newBuilder().setHeader(at(990)).build();
+        WatchResponse backlog = progress.toBuilder()
+                .addEvents(Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(990)))
+                .build();
+        List.of(progress, backlog, progress, progress).forEach(latestStream::onNext);
+        await().untilAsserted(
+                        () -> assertThat(callbacks).containsExactly("changed 500", "changed 990", "progressed to 990"));
     }
 
     @Test

@@ -1,0 +1,71 @@
+package io.rollcall.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.https.TestTicker;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.store.etcd.EtcdConsoleStore;
+import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.ReliableEtcd;
+import io.rollcall.server.store.etcd.ReplicaFreshness;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+
+class FreshnessMonitorTest {
+    private final TestTicker clock = new TestTicker();
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private boolean isReachable = true;
+    private final ReliableEtcd etcd = new ReliableEtcd() {
+        @Override
+        public long revision(ByteString key) throws EtcdException {
+            if (!isReachable) {
+                throw new EtcdException("no response at " + clock.read(), false, new IOException("in a test"));
+            }
+            return super.revision(key);
+        }
+    };
+    private final EtcdKeys keys = new EtcdKeys("/rollcall/");
+    private final ReplicaFreshness freshness = new ReplicaFreshness(etcd, keys, clock);
+    private final FreshnessMonitor monitor =
+            new FreshnessMonitor(freshness, alarms, Executors.newSingleThreadScheduledExecutor());
+
+    private List<Alarm.AlarmType> alarmsAfter(Duration time) {
+        for (long i = 0; i < time.dividedBy(ReplicaFreshness.PROBE_INTERVAL); i++) {
+            clock.advance(ReplicaFreshness.PROBE_INTERVAL);
+            monitor.check();
+        }
+        return alarms.all().stream().map(alarm -> alarm.subject().type()).toList();
+    }
+
+    @Test
+    void r2_anOutage_raisesOneUnchangingAlarm_onceTheStateIsStale() {
+        isReachable = false;
+        assertThat(alarmsAfter(ReplicaFreshness.STALE_AFTER)).isEmpty();
+        assertThat(alarmsAfter(Duration.ofSeconds(1))).containsExactly(Alarm.AlarmType.ETCD_UNREACHABLE);
+        List<Alarm> raised = alarms.all();
+        alarmsAfter(Duration.ofSeconds(10));
+        assertThat(alarms.all()).isEqualTo(raised);
+
+        isReachable = true;
+        assertThat(alarmsAfter(ReplicaFreshness.PROBE_INTERVAL)).isEmpty();
+    }
+
+    @Test
+    void r2_aWatchThatDeliversNothing_raisesTheLagAlarm() throws IOException {
+        EtcdConsoleStore store = new EtcdConsoleStore(etcd, keys, freshness);
+        var unused = store.all(Kind.ACCOUNT, (key, json) -> {});
+        assertThat(store.commit(List.of(new ConsoleStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
+                .isTrue();
+        assertThat(alarmsAfter(ReplicaFreshness.STALE_AFTER.plusSeconds(1))).isEmpty();
+        assertThat(alarmsAfter(Duration.ofSeconds(2))).containsExactly(Alarm.AlarmType.REPLICA_LAG);
+    }
+}
