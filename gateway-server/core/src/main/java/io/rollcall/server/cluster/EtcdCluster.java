@@ -9,6 +9,7 @@ import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
+import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
@@ -34,6 +35,7 @@ import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
@@ -102,12 +104,13 @@ final class EtcdCluster implements Cluster {
                 .setDaemon(true)
                 .build());
 
-        GatewayLease lease = new GatewayLease(etcd, rules.ttl(), rules.maxAckWindow(), ticker);
+        EtcdStore.TimeSource time = EtcdStore.TimeSource.real(ticker);
+        GatewayIdLock idLock = new GatewayIdLock(etcd, keys, self, DataDirectory.fingerprint(dataDir), time);
+        GatewayLease lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
         membership = new Membership(keys, self, ticker);
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
-        store = new EtcdStore(
-                etcd, keys, seen, slots, List.of(membership, slots), random, EtcdStore.TimeSource.real(ticker));
-        slots.releaseStaleClaims();
+        store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
+        lease.acquire();
         consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness());
         resources.register(consoleStore::close);
 
@@ -122,6 +125,7 @@ final class EtcdCluster implements Cluster {
                 etcd,
                 store,
                 seen,
+                lease,
                 new EtcdCompactor(etcd, prefix, config.get(Setting.ETCD_COMPACT)),
                 () -> membership.differingSettings(publisher.settings()),
                 alarms,

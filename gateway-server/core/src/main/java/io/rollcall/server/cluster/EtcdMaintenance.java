@@ -1,6 +1,8 @@
 package io.rollcall.server.cluster;
 
 import io.rollcall.etcd.StatusResponse;
+import io.rollcall.server.cluster.membership.GatewayIdLock;
+import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.store.etcd.EtcdClient;
@@ -28,6 +30,7 @@ final class EtcdMaintenance {
     private final EtcdClient etcd;
     private final EtcdStore store;
     private final SeenRevision seen;
+    private final GatewayLease lease;
     private final EtcdCompactor compactor;
     private final Supplier<SortedSet<String>> differingSettings;
     private final Alarms alarms;
@@ -40,6 +43,7 @@ final class EtcdMaintenance {
             EtcdClient etcd,
             EtcdStore store,
             SeenRevision seen,
+            GatewayLease lease,
             EtcdCompactor compactor,
             Supplier<SortedSet<String>> differingSettings,
             Alarms alarms,
@@ -48,6 +52,7 @@ final class EtcdMaintenance {
         this.etcd = etcd;
         this.store = store;
         this.seen = seen;
+        this.lease = lease;
         this.compactor = compactor;
         this.differingSettings = differingSettings;
         this.alarms = alarms;
@@ -86,6 +91,12 @@ final class EtcdMaintenance {
                     "other gateways write a storage format that this version cannot read",
                     "this gateway does not serve nodes, and its console shows stale data",
                     "upgrade this gateway to the version that the other gateways run");
+            alarms.raiseIf(
+                    lease.isIdInUse(),
+                    AlarmType.DUPLICATE_GATEWAY_ID,
+                    "another process uses this gateway's id, so one data directory is a copy of the other",
+                    "this gateway is not ready and owns no namespaces until that process exits",
+                    "stop the copy, keep its audit log for verification, and " + GatewayIdLock.REMEDY);
             SortedSet<String> differing = differingSettings.get();
             alarms.raiseIf(
                     !differing.isEmpty(),

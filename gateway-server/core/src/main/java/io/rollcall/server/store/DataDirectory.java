@@ -11,8 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK_FILE = "gateway.lock";
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int MAX_HOLDER_BYTES = 200;
 
     private final Path path;
@@ -70,6 +73,20 @@ public final class DataDirectory implements AutoCloseable {
 
     public Path path() {
         return path;
+    }
+
+    /**
+     * Returns a value that identifies a locked directory until the machine reboots, or an empty string on systems other
+     * than Linux. The value consists of the kernel's boot id and the lock file's device and inode. A copy therefore has
+     * another value, even under the same path on a clone of the machine's disk.
+     */
+    public static String fingerprint(Path path) throws IOException {
+        // Do not open the lock file, because closing any of its descriptors would release the lock.
+        Object file = Files.readAttributes(path.resolve(LOCK_FILE), BasicFileAttributes.class)
+                .fileKey();
+        return file == null || !Files.isReadable(BOOT_ID)
+                ? ""
+                : Files.readString(BOOT_ID).strip() + " " + file;
     }
 
     private static boolean tryLock(FileChannel lockFile) throws IOException {

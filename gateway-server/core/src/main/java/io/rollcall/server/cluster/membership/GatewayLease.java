@@ -3,6 +3,7 @@ package io.rollcall.server.cluster.membership;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdException;
+import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The etcd lease to which this gateway's keys are attached. One key lists the gateway as running, and the others mark
  * the gateway as the owner of slots (groups of namespaces). The lease is kept alive while the gateway runs, and
- * is replaced if it expires or is revoked.
+ * is replaced if it expires or is revoked. A lease is used only if it holds the {@link GatewayIdLock}.
  *
  * <p>Threading: {@link #tick} must be called from one thread. The other methods may be called from any thread.
  */
@@ -18,11 +19,16 @@ public final class GatewayLease {
     private static final Logger log = LoggerFactory.getLogger(GatewayLease.class);
 
     private final Etcd etcd;
+    private final GatewayIdLock idLock;
     private final Duration ttl;
     private final long maxAckWindowNanos;
     private final Ticker ticker;
     private volatile Granted current;
+    private volatile boolean isIdInUse;
     private long lastRequestAt;
+
+    /** A lease that may hold the id lock although this gateway does not use that lease, or 0 if there is none. */
+    private volatile long unconfirmed;
 
     /** A single lease that etcd has granted to this gateway. Thread-safe. */
     public final class Granted {
@@ -56,8 +62,9 @@ public final class GatewayLease {
      * @param ttl the TTL of the lease; a whole number of seconds
      * @param maxAckWindow how long this gateway may keep acknowledging nodes' heartbeats after a renewal of the lease
      */
-    public GatewayLease(Etcd etcd, Duration ttl, Duration maxAckWindow, Ticker ticker) {
+    public GatewayLease(Etcd etcd, GatewayIdLock idLock, Duration ttl, Duration maxAckWindow, Ticker ticker) {
         this.etcd = etcd;
+        this.idLock = idLock;
         this.ttl = ttl;
         this.maxAckWindowNanos = maxAckWindow.toNanos();
         this.ticker = ticker;
@@ -78,6 +85,25 @@ public final class GatewayLease {
     }
 
     /**
+     * Returns whether another process took this gateway's id while this gateway had no lease. This gateway gets no new
+     * lease until that process has exited.
+     */
+    public boolean isIdInUse() {
+        return isIdInUse;
+    }
+
+    /**
+     * Acquires the first lease. Call this method at startup, before the store is loaded.
+     *
+     * @throws IOException if a running process uses this gateway's id; the message explains what to do
+     */
+    public void acquire() throws IOException {
+        do {
+            idLock.awaitFree();
+        } while (!tryAcquire());
+    }
+
+    /**
      * Requests a lease if there is none, or sends a keepalive if one is due. Blocks while it calls etcd.
      *
      * @return false if the lease has expired or was revoked, which deleted all of its keys
@@ -86,18 +112,46 @@ public final class GatewayLease {
         long sent = ticker.read();
         Granted lease = current;
         if (lease.id() == 0) {
-            current = new Granted(etcd.grant(ttl.toSeconds()), sent);
-        } else if (sent - lastRequestAt < ttl.toNanos() / 3) {
+            if (!isIdInUse || idLock.isFree()) {
+                tryAcquire();
+            }
             return true;
-        } else if (etcd.keepAlive(lease.id()) > 0) {
-            lease.renewedAt = sent;
-        } else {
+        }
+        if (sent - lastRequestAt < ttl.toNanos() / 3) {
+            return true;
+        }
+        if (etcd.keepAlive(lease.id()) <= 0) {
             log.warn("this gateway's etcd lease expired or was revoked");
             current = none();
             return false;
         }
+        lease.renewedAt = sent;
         lastRequestAt = sent;
         return true;
+    }
+
+    private boolean tryAcquire() throws EtcdException {
+        revokeUnconfirmed();
+        long sent = ticker.read();
+        long id = etcd.grant(ttl.toSeconds());
+        unconfirmed = id;
+        isIdInUse = false; // If the outcome remains unknown, the next attempt must not wait for this very lease.
+        if (!idLock.tryAcquire(id)) {
+            isIdInUse = true;
+            revokeUnconfirmed();
+            return false;
+        }
+        unconfirmed = 0;
+        lastRequestAt = sent;
+        current = new Granted(id, sent);
+        return true;
+    }
+
+    private void revokeUnconfirmed() throws EtcdException {
+        if (unconfirmed != 0) {
+            etcd.revoke(unconfirmed);
+            unconfirmed = 0;
+        }
     }
 
     /** Revokes the lease, which deletes all of its keys. */

@@ -82,7 +82,7 @@ public final class OwnershipLoop {
             store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
         // Check again, because the watch may have reported a rollback while the calls above were blocked.
-        if (isParticipating()) {
+        if (isParticipating() && !lease.isIdInUse()) {
             // Add the address to the roster first, because a new membership record makes the others read the roster.
             String address = publisher.nodeAddress();
             roster.update(address, membership.all().stream().map(Member::id).collect(Collectors.toSet()));

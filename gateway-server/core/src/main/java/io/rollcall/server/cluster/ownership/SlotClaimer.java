@@ -11,13 +11,11 @@ import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PartialPartition;
 import io.rollcall.server.cluster.ownership.Slot.Update;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.store.etcd.CommitFence;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
-import io.rollcall.server.store.etcd.Requests;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,25 +111,6 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         this.slots = IntStream.range(0, rules.slots())
                 .mapToObj(slot -> new Slot(etcd, keys.slot(slot), gateway, lease, rules, background))
                 .toList();
-    }
-
-    /**
-     * Releases the slots that an earlier process of this gateway still holds. Call this method at startup, before
-     * the store is loaded, and only when no other process can be using the gateway's id.
-     *
-     * <p>The slots are not marked as cleanly released, so their next owners add the maximum extra time
-     * ({@link Ownership#credit}) to node leases. This is necessary because the earlier process may have taken a slot
-     * over from another gateway just before exiting. That other gateway may still be acknowledging heartbeats.
-     */
-    public void releaseStaleClaims() throws EtcdException {
-        List<Long> leases = etcd.range(Requests.all(keys.slots()).build()).getKvsList().stream()
-                .filter(value -> value.getValue().toStringUtf8().equals(gateway))
-                .map(KeyValue::getLease)
-                .distinct()
-                .toList();
-        for (long staleLease : leases) {
-            etcd.revoke(staleLease);
-        }
     }
 
     @Override

@@ -138,6 +138,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         GATEWAY_OUTDATED,
         /**
+         * Another process took this gateway's id while this gateway was paused or disconnected from etcd, because a
+         * data directory was copied. This gateway is not ready until that process exits.
+         */
+        DUPLICATE_GATEWAY_ID,
+        /**
          * The process has run out of file descriptors. New connections and file reloads are delayed. Raise the open
          * file limit or lower max-connections.
          */

@@ -18,6 +18,7 @@ import java.util.Optional;
  *   w/compacted       the revision up to which etcd was compacted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
  *   import            exists instead of w/meta from the start of an import until its end
+ *   p/ID              the lock of the process that uses a gateway id; attached to its lease
  *   g/ID              a gateway in the roster, which outlasts the gateway's process
  *   c/ACCOUNT/anna    a record of the admin console, here the account "anna"
  * </pre>
@@ -76,6 +77,10 @@ public record EtcdKeys(String prefix) {
     /** Extracts the gateway id from a key that starts with the {@link #gateways} prefix. */
     public String gatewayId(ByteString key) {
         return key.substring(gateways().size()).toStringUtf8();
+    }
+
+    public ByteString idLock(String id) {
+        return key("p/" + id);
     }
 
     /** Returns the key of a gateway's roster entry. For an empty id, returns the prefix of these keys. */

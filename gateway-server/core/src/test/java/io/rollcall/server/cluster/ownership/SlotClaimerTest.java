@@ -7,6 +7,7 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
@@ -14,6 +15,7 @@ import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.store.etcd.CommitFence;
 import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.Requests;
 import java.io.IOException;
@@ -55,7 +57,7 @@ class SlotClaimerTest {
      */
     private final class Gateway implements CommitFence.Listener {
         private final Membership membership;
-        private final GatewayLease lease = new GatewayLease(etcd, RULES.ttl(), RULES.maxAckWindow(), () -> etcd.now);
+        private final GatewayLease lease;
         private final SlotClaimer slots;
         private final Map<Integer, Ownership> owned = new TreeMap<>();
         private final MemberPublisher publisher;
@@ -63,6 +65,8 @@ class SlotClaimerTest {
 
         /** @param peers the address of the gateway's peer port, or null if the gateway has no peer port */
         Gateway(String id, String peers) throws IOException {
+            GatewayIdLock idLock = new GatewayIdLock(etcd, keys, id, id, EtcdStore.TimeSource.real(() -> etcd.now));
+            lease = new GatewayLease(etcd, idLock, RULES.ttl(), RULES.maxAckWindow(), () -> etcd.now);
             membership = new Membership(keys, id, () -> etcd.now);
             publisher = new MemberPublisher(
                     etcd, keys, id, lease, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), () -> etcd.now);
@@ -71,7 +75,7 @@ class SlotClaimerTest {
                 publisher.advertisePeerPort(HostPort.parse(peers, 0), peers);
             }
             slots = new SlotClaimer(RULES, etcd, keys, lease, membership, () -> etcd.now, Runnable::run);
-            slots.releaseStaleClaims();
+            lease.acquire();
             slots.follow(this);
             List<KeyValue> watched =
                     etcd.range(Requests.all(keys.watched()).build()).getKvsList();

@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster.ownership;
 
+import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
@@ -41,12 +42,13 @@ public final class SteppedGateway {
             throws IOException {
         EtcdKeys keys = new EtcdKeys(prefix);
         Membership membership = new Membership(keys, seen.gateway(), time);
-        GatewayLease lease = new GatewayLease(etcd, rules.ttl(), rules.maxAckWindow(), time);
+        GatewayIdLock idLock = new GatewayIdLock(etcd, keys, seen.gateway(), "the only directory", time);
+        GatewayLease lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), time);
         publisher = new MemberPublisher(
                 etcd, keys, seen.gateway(), lease, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), time);
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, time, background);
         store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
-        slots.releaseStaleClaims();
+        lease.acquire();
         Roster roster = new Roster(
                 etcd,
                 keys,

@@ -104,7 +104,13 @@ public final class FakeEtcd {
             }
             response.addResponses(result);
         }
-        return response.setHeader(header()).build();
+        response.setHeader(header());
+        // etcd refuses a put for a lease that no longer exists. Here, such a key is deleted again immediately.
+        operations.stream()
+                .map(operation -> operation.getRequestPut().getLease())
+                .filter(lease -> lease != 0 && !leases.containsKey(lease))
+                .forEach(this::deleteKeysOf);
+        return response.build();
     }
 
     private boolean holds(Compare compare) {
@@ -147,14 +153,18 @@ public final class FakeEtcd {
 
     public void revoke(long id) {
         if (leases.remove(id) != null) {
-            List<ByteString> attached = keys.values().stream()
-                    .filter(value -> value.getLease() == id)
-                    .map(KeyValue::getKey)
-                    .toList();
-            if (!attached.isEmpty()) {
-                revision++;
-                attached.forEach(this::delete);
-            }
+            deleteKeysOf(id);
+        }
+    }
+
+    private void deleteKeysOf(long id) {
+        List<ByteString> attached = keys.values().stream()
+                .filter(value -> value.getLease() == id)
+                .map(KeyValue::getKey)
+                .toList();
+        if (!attached.isEmpty()) {
+            revision++;
+            attached.forEach(this::delete);
         }
     }
 

@@ -1,0 +1,109 @@
+package io.rollcall.server.cluster.membership;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.Requests;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ensures that only one process at a time acts under a gateway id, even if a data directory was copied. The lock is an
+ * etcd key. A process uses an etcd lease only after it has attached that key to the lease, so the lock is lost together
+ * with the process's slots and membership record. Immutable.
+ */
+public final class GatewayIdLock {
+    /** The remedy for a copied data directory. A new id alone would leave the copy with the original's audit log. */
+    public static final String REMEDY = "give the copy an empty data-dir, so that it gets its own id and audit log";
+
+    private static final Logger log = LoggerFactory.getLogger(GatewayIdLock.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final Etcd etcd;
+    private final String gateway;
+    private final ByteString key;
+    private final ByteString memberKey;
+    private final ByteString directory;
+    private final EtcdStore.TimeSource time;
+
+    /**
+     * @param directory the {@linkplain io.rollcall.server.store.DataDirectory#fingerprint fingerprint} of the data
+     *     directory that this process has locked, or an empty string if it is unknown
+     */
+    public GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String directory, EtcdStore.TimeSource time) {
+        this.etcd = etcd;
+        this.gateway = gateway;
+        this.key = keys.idLock(gateway);
+        this.memberKey = keys.gateway(gateway);
+        this.directory = ByteString.copyFromUtf8(directory);
+        this.time = time;
+    }
+
+    /** Attaches the lock to the lease, and returns false if another process uses the id. */
+    boolean tryAcquire(long lease) throws EtcdException {
+        // Earlier versions do not take the lock, but they do publish a membership record.
+        return etcd.txn(TxnRequest.newBuilder()
+                        .addCompare(Requests.hasModRevision(key, 0))
+                        .addCompare(Requests.hasModRevision(memberKey, 0))
+                        .addSuccess(Requests.put(key, directory, lease))
+                        .build())
+                .getSucceeded();
+    }
+
+    boolean isFree() throws EtcdException {
+        return read(key).getModRevision() == 0 && read(memberKey).getModRevision() == 0;
+    }
+
+    /**
+     * Waits at startup until no other process uses the id.
+     *
+     * <p>A holder that ran in this very data directory has exited, because this process has locked the directory. Its
+     * lease is revoked immediately. Any other holder may be running, so this method only observes it: either its lease
+     * expires, or it updates its membership record, which a running gateway does every five seconds.
+     *
+     * <p>Neither way marks the holder's slots as cleanly released, so their next owners extend the node leases (T1).
+     *
+     * @throws IOException if the holder is running; the message explains what to do
+     */
+    void awaitFree() throws IOException {
+        KeyValue holder = read(key);
+        if (!directory.isEmpty() && holder.getValue().equals(directory)) {
+            etcd.revoke(holder.getLease());
+        }
+        long publishedAt = read(memberKey).getModRevision();
+        if (isFree()) {
+            return;
+        }
+        log.info("another process has used gateway id {} recently; waiting to see whether it still runs", gateway);
+        do {
+            pause();
+            KeyValue member = read(memberKey);
+            if (member.getModRevision() > publishedAt) {
+                throw new IOException("gateway id " + gateway + " is in use by the running gateway at "
+                        + Member.read(member.getValue()).nodes()
+                        + ", so one data directory is a copy of the other; " + REMEDY);
+            }
+        } while (!isFree());
+    }
+
+    /** Returns an instance with the mod revision 0 if the key does not exist. */
+    private KeyValue read(ByteString name) throws EtcdException {
+        return etcd.range(Requests.get(name)).getKvsList().stream().findFirst().orElse(KeyValue.getDefaultInstance());
+    }
+
+    private void pause() throws InterruptedIOException {
+        try {
+            time.pause(POLL_INTERVAL);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for gateway id " + gateway);
+        }
+    }
+}
