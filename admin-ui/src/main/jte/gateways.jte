@@ -1,3 +1,4 @@
+@import io.rollcall.adminui.ConsoleReports.GatewayState
 @import io.rollcall.adminui.gateways.GatewaysModel
 @import io.rollcall.adminui.page.Formats
 @import java.time.Duration
@@ -10,15 +11,17 @@
     @if(model.cluster().unownedNamespaces().size() > 0)<p class="sign warning"><span aria-hidden="true">△</span> ${Formats.count(model.cluster().unownedNamespaces().size(), "namespace has", "namespaces have")} no owner. Writes wait until a gateway takes over.</p>@endif
     @if(!model.cluster().note().isEmpty())<p class="sign warning"><span aria-hidden="true">△</span> ${model.cluster().note()}.</p>@endif
     <table class="table stack">
-        <thead><tr><th scope="col">Address</th><th scope="col" class="right">Owns</th><th scope="col">Console</th><th scope="col">Version</th><th scope="col" class="right">Uptime</th><th scope="col" class="right">Lag</th><th scope="col" class="right">Last seen</th></tr></thead>
+        <thead><tr><th scope="col">Address</th><th scope="col">State</th><th scope="col" class="right">Owns</th><th scope="col">Console</th><th scope="col">Version</th><th scope="col" class="right">Uptime</th><th scope="col" class="right">Lag</th><th scope="col" class="right">Last seen</th></tr></thead>
         <tbody>
         @for(var member : model.cluster().gateways())
-        <tr data-gateway="${member.id()}">
+        !{var isRunning = member.state() == GatewayState.RUNNING;}
+        <tr data-gateway="${member.id()}" data-state="${member.state().label()}">
 <th scope="row"><code>${member.nodeAddress()}</code>@if(member.isSelf()) <span class="muted">this gateway</span>@endif</th>
-<td data-label="Owns" class="right num">${Formats.count(member.ownedNamespaces().size(), "namespace", "namespaces")}</td>
-<td data-label="Console"><a href="${member.consoleUrl()}/">${member.consoleUrl()}</a></td>
+<td data-label="State">@template.part.gatewaystate(state = member.state())@if(!isRunning && model.canDismiss()) <a class="button copy" id="dismiss-${member.id()}" href="/gateways/${member.id()}/dismiss">Dismiss…<span class="sr"> ${member.nodeAddress()}</span></a>@endif</td>
+<td data-label="Owns" class="right num">${isRunning ? Formats.count(member.ownedNamespaces().size(), "namespace", "namespaces") : "–"}</td>
+<td data-label="Console">@if(isRunning)<a href="${member.consoleUrl()}/">${member.consoleUrl()}</a>@else<span class="muted">${member.consoleUrl()}</span>@endif</td>
 <td data-label="Version">${member.version()}</td>
-<td data-label="Uptime" class="right num"><time datetime="${member.startedAt().toString()}" title="${Formats.timestamp(member.startedAt())}">${Formats.duration(Duration.between(member.startedAt(), model.now()))}</time></td>
+<td data-label="Uptime" class="right num">@if(isRunning)<time datetime="${member.startedAt().toString()}" title="${Formats.timestamp(member.startedAt())}">${Formats.duration(Duration.between(member.startedAt(), model.now()))}</time>@else–@endif</td>
 <td data-label="Lag" class="right num">${member.lag().isPresent() ? Formats.number(member.lag().getAsLong()) : "–"}</td>
 <td data-label="Last seen" class="right num">@template.part.ago(time = member.reportedAt(), now = model.now())</td>
         </tr>

@@ -9,6 +9,7 @@ import io.rollcall.adminui.accounts.TokensPage;
 import io.rollcall.adminui.actions.ActionPage;
 import io.rollcall.adminui.actions.ActionPages;
 import io.rollcall.adminui.actions.BlockPages;
+import io.rollcall.adminui.actions.DismissGatewayPage;
 import io.rollcall.adminui.actions.QuotaPages;
 import io.rollcall.adminui.api.AccountApi;
 import io.rollcall.adminui.api.ConsoleJson;
@@ -254,6 +255,7 @@ public final class AdminConsole implements AutoCloseable {
             new ConnectPage(pages, clock).register(config.routes);
             if (settings.isClustered()) {
                 new GatewaysPage(pages, clock).register(config.routes);
+                new DismissGatewayPage(action).register(config.routes);
                 new GatewaysApi().register(config.routes);
             }
             new NamespaceApi().register(config.routes);

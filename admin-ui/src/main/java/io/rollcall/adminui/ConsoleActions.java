@@ -2,12 +2,12 @@ package io.rollcall.adminui;
 
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.ConsoleStore.Change;
+import java.io.IOException;
 import java.util.List;
 
 /**
- * The part of {@link ConsoleBackend} that modifies a namespace's registry of nodes. Each method uses the same write
- * path as the gRPC API, so its change is durable by the time the method returns. A method may block for a few seconds
- * while the change is committed.
+ * The part of {@link ConsoleBackend} that modifies a namespace's registry of nodes, or the gateway cluster. A change
+ * is durable by the time its method returns. A method may block for a few seconds while the change is committed.
  */
 public interface ConsoleActions {
 
@@ -29,6 +29,14 @@ public interface ConsoleActions {
      */
     void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
             throws ActionRefusedException;
+
+    /**
+     * Removes a lost or stopped gateway from the list of gateways, and from the alarm about missing gateways.
+     *
+     * @throws IOException if the store did not confirm the change
+     * @throws ActionRefusedException if the gateway is running or is not listed
+     */
+    void dismissGateway(String id) throws IOException, ActionRefusedException;
 
     /**
      * The console user who requests a change.

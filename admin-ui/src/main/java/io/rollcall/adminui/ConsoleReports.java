@@ -4,6 +4,7 @@ import io.rollcall.records.QuotaChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -59,7 +60,7 @@ public interface ConsoleReports {
     /**
      * The state of a gateway cluster.
      *
-     * @param gateways all gateways that share the store, including this one
+     * @param gateways the running gateways, including this one, followed by the stopped and lost gateways
      * @param unownedNamespaces the namespaces that no gateway currently owns
      * @param note a warning about the shared store, or empty if there is none
      */
@@ -201,6 +202,20 @@ public interface ConsoleReports {
      */
     record CertificateValidity(String namespace, String subject, String serial, Instant validFrom, Instant expiresAt) {}
 
+    /** Whether a member of the gateway cluster is running. */
+    enum GatewayState {
+        RUNNING,
+        /** The gateway shut down gracefully. */
+        STOPPED,
+        /** The gateway disappeared without a graceful shutdown. It may have crashed, or be cut off from the store. */
+        LOST;
+
+        /** Returns the name used in pages and in the API, such as {@code lost}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     /**
      * A member of the gateway cluster.
      *
@@ -210,11 +225,12 @@ public interface ConsoleReports {
      * @param ownedNamespaces the namespaces that the gateway owns
      * @param isSelf whether this is the gateway that serves the request
      * @param lag the number of changes in the shared store that the gateway had not yet applied when it last reported
-     *     its status, or empty if the user may not see that number
+     *     its status, or empty if the gateway is not running or the user may not see that number
      * @param reportedAt the time at which the gateway last reported its status
      */
     record GatewayMemberView(
             String id,
+            GatewayState state,
             String nodeAddress,
             String consoleUrl,
             String version,

@@ -5,10 +5,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A fake {@link ConsoleActions}. Removing a node removes it from the {@link FakeBackend}. Requests to reset a
- * namespace's bootstrap state are only recorded in a list.
+ * namespace's bootstrap state or to dismiss a gateway are only recorded in lists.
  */
 final class FakeActions implements ConsoleActions {
     final List<String> resets = new CopyOnWriteArrayList<>();
+    final List<String> dismissed = new CopyOnWriteArrayList<>();
     private final FakeBackend backend;
 
     FakeActions(FakeBackend backend) {
@@ -29,5 +30,10 @@ final class FakeActions implements ConsoleActions {
             throw new ActionRefusedException("Nothing was changed: nodes are still running.");
         }
         resets.add(namespace + " " + epoch + ": " + reason);
+    }
+
+    @Override
+    public void dismissGateway(String id) {
+        dismissed.add(id);
     }
 }

@@ -25,6 +25,7 @@ public final class FakeReports implements ConsoleReports {
     volatile long lag = 3;
     volatile XdsReport xdsReport = XdsReport.EMPTY;
     volatile JoinReport joining = JoinReport.EMPTY;
+    private final Instant lastSeen = Instant.now().minusSeconds(300);
     private final Function<String, List<NodeView>> nodes;
 
     private final FakeAdmission admission;
@@ -135,6 +136,7 @@ public final class FakeReports implements ConsoleReports {
                 List.of(
                         new GatewayMemberView(
                                 "0c7f6d1e2a3b4c5d",
+                                GatewayState.RUNNING,
                                 "gateway-1.example:8090",
                                 "https://gateway-1.example:8443",
                                 "0.1.0",
@@ -145,6 +147,7 @@ public final class FakeReports implements ConsoleReports {
                                 now.minusSeconds(2)),
                         new GatewayMemberView(
                                 "91d0aa37b6e2f841",
+                                GatewayState.RUNNING,
                                 "gateway-2.example:8090",
                                 "https://gateway-2.example:8443",
                                 "0.1.0",
@@ -152,9 +155,26 @@ public final class FakeReports implements ConsoleReports {
                                 List.of("orders-raft"),
                                 false,
                                 OptionalLong.of(lag),
-                                now.minusSeconds(4))),
+                                now.minusSeconds(4)),
+                        absentGateway(3, "c3a95e0d47f1b268", GatewayState.LOST),
+                        absentGateway(4, "e47b20c9d8a6f315", GatewayState.STOPPED)),
                 unownedNamespaces,
                 "etcd 3.4.23 may revoke unexpired leases after an etcd member was paused");
+    }
+
+    private GatewayMemberView absentGateway(int number, String id, GatewayState state) {
+        String host = "gateway-" + number + ".example";
+        return new GatewayMemberView(
+                id,
+                state,
+                host + ":8090",
+                "https://" + host + ":8443",
+                "0.1.0",
+                lastSeen.minusSeconds(7_200),
+                List.of(),
+                false,
+                OptionalLong.empty(),
+                lastSeen);
     }
 
     @Override

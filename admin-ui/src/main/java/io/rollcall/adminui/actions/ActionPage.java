@@ -39,9 +39,11 @@ public final class ActionPage {
 
     void show(Context ctx, ActionForm form) {
         String namespace = ctx.pathParamMap().get("name");
-        String active = namespace == null ? "security" : "ns:" + namespace;
+        boolean concernsNamespace = !ctx.path().startsWith("/gateways/");
+        String section = concernsNamespace ? "security" : "gateways";
+        String active = namespace == null ? section : "ns:" + namespace;
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        pages.renderStatic(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf));
+        pages.renderStatic(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf, concernsNamespace));
     }
 
     /**

@@ -17,11 +17,13 @@ public final class GatewaysApi {
     }
 
     /**
+     * @param state {@code running}, {@code stopped} or {@code lost}
      * @param ownedNamespaces how many of the user's namespaces the gateway owns
-     * @param lag the replication lag; null unless the user has access to all namespaces
+     * @param lag the replication lag; null unless the gateway is running and the user has access to all namespaces
      */
     record Gateway(
             String id,
+            String state,
             String nodeAddress,
             String consoleUrl,
             String version,
@@ -33,6 +35,7 @@ public final class GatewaysApi {
         static Gateway of(GatewayMemberView member) {
             return new Gateway(
                     member.id(),
+                    member.state().label(),
                     member.nodeAddress(),
                     member.consoleUrl(),
                     member.version(),

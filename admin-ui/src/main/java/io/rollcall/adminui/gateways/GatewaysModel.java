@@ -6,6 +6,7 @@ import java.time.Instant;
 /**
  * The model of the Gateways page.
  *
+ * @param canDismiss whether the user may dismiss a lost or stopped gateway
  * @param now the time of rendering
  */
-public record GatewaysModel(GatewayClusterView cluster, Instant now) {}
+public record GatewaysModel(GatewayClusterView cluster, boolean canDismiss, Instant now) {}

@@ -5,12 +5,13 @@ import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 
 /**
- * Serves {@code /gateways}, which lists the members of the gateway cluster with their namespace counts and replication
- * lag.
+ * Serves {@code /gateways}, which lists the members of the gateway cluster with their states, namespace counts and
+ * replication lag.
  */
 public final class GatewaysPage {
     private final Pages pages;
@@ -22,14 +23,14 @@ public final class GatewaysPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get(
-                "/gateways",
-                ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend())));
+        routes.get("/gateways", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));
     }
 
-    private View view(ConsoleBackend backend) {
+    private View view(Viewer viewer) {
+        ConsoleBackend backend = viewer.backend();
+        boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
         long revision = View.revision(backend.namespaces());
-        GatewaysModel model = new GatewaysModel(backend.reports().gatewayCluster(), clock.instant());
+        GatewaysModel model = new GatewaysModel(backend.reports().gatewayCluster(), canDismiss, clock.instant());
         return new View(
                 "Gateways",
                 "gateways",

@@ -2,6 +2,7 @@ package io.rollcall.adminui.viewer;
 
 import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleBackend;
+import java.io.IOException;
 
 /**
  * Wraps {@link ConsoleActions} so that each action is refused unless the user has the required role in the namespace.
@@ -26,6 +27,12 @@ final class PermittedActions implements ConsoleActions {
             throws ActionRefusedException {
         require(access, Role.OPERATOR, namespace);
         gateway.resetBootstrap(actor, namespace, epoch, force, reason);
+    }
+
+    @Override
+    public void dismissGateway(String id) throws IOException, ActionRefusedException {
+        require(access, Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
+        gateway.dismissGateway(id);
     }
 
     /**

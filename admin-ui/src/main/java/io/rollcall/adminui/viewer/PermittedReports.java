@@ -82,6 +82,7 @@ final class PermittedReports implements ConsoleReports {
     private GatewayMemberView redacted(GatewayMemberView member) {
         return new GatewayMemberView(
                 member.id(),
+                member.state(),
                 member.nodeAddress(),
                 member.consoleUrl(),
                 member.version(),

@@ -10,7 +10,7 @@ public enum Role {
     OPERATOR,
     /**
      * Has the permissions of an operator, and can also block certificates. An administrator of all namespaces can
-     * additionally change quotas and manage accounts and API tokens.
+     * additionally change quotas, dismiss absent gateways, and manage accounts and API tokens.
      */
     ADMINISTRATOR;
 

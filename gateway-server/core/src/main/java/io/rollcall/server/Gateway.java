@@ -273,7 +273,7 @@ public final class Gateway implements AutoCloseable {
                 threads,
                 clock,
                 ticker));
-        actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), clock);
+        actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
         console = lifecycle.register(new ConsoleServer(config, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(

@@ -91,6 +91,14 @@ public interface Cluster extends Reloadable, AutoCloseable {
     /** Returns the gateways and the namespaces that each one owns, or empty if there can be no other gateway. */
     Optional<ClusterStatus> status();
 
+    /**
+     * Stops reporting a lost or stopped gateway, at all gateways. Blocks while it writes to the store.
+     *
+     * @return false if no such gateway is absent
+     * @throws IOException if the store did not confirm the change
+     */
+    boolean dismiss(String gatewayId) throws IOException;
+
     /** Hands this gateway's namespaces over to its peers, in at most two seconds. Calls are still served afterwards. */
     void leave();
 

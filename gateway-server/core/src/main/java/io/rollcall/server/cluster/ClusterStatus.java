@@ -8,11 +8,17 @@ import java.util.Map;
  * The state of a gateway cluster, as one of its gateways sees it.
  *
  * @param self the ID of that gateway
+ * @param members the running gateways
+ * @param absent the last membership records of the gateways that were lost or stopped
  * @param namespacesByOwner the names of the namespaces by their owner's ID, which is empty if there is no owner
  * @param warning a warning about the shared store, or empty if there is none
  */
 public record ClusterStatus(
-        String self, List<Member> members, Map<String, List<String>> namespacesByOwner, String warning) {
+        String self,
+        List<Member> members,
+        List<Member> absent,
+        Map<String, List<String>> namespacesByOwner,
+        String warning) {
     public List<String> namespacesOf(String gatewayId) {
         return namespacesByOwner.getOrDefault(gatewayId, List.of());
     }

@@ -8,6 +8,7 @@ import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
+import io.rollcall.server.cluster.membership.AbsentGateways;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
@@ -72,6 +73,7 @@ final class EtcdCluster implements Cluster {
     private final EtcdMaintenance maintenance;
     private final FreshnessMonitor freshnessMonitor;
     private final Membership membership;
+    private final AbsentGateways absent;
     private final SlotClaimer slots;
     private volatile @Nullable Registry registry;
 
@@ -108,8 +110,9 @@ final class EtcdCluster implements Cluster {
         GatewayIdLock idLock = new GatewayIdLock(etcd, keys, self, DataDirectory.fingerprint(dataDir), time);
         GatewayLease lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
         membership = new Membership(keys, self, ticker);
+        absent = new AbsentGateways(etcd, keys, membership, alarms, clock);
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
-        store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
+        store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, absent, slots), random, time);
         lease.acquire();
         consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness());
         resources.register(consoleStore::close);
@@ -128,6 +131,7 @@ final class EtcdCluster implements Cluster {
                 lease,
                 new EtcdCompactor(etcd, prefix, config.get(Setting.ETCD_COMPACT)),
                 () -> membership.differingSettings(publisher.settings()),
+                absent,
                 alarms,
                 config.get(Setting.DEV),
                 maintenanceTimer);
@@ -212,7 +216,13 @@ final class EtcdCluster implements Cluster {
                 .map(NamespaceRegistry::name)
                 .collect(Collectors.groupingBy(
                         slots::owner, Collectors.mapping(NamespaceName::value, Collectors.toList())));
-        return Optional.of(new ClusterStatus(membership.self(), membership.all(), byOwner, maintenance.warning()));
+        return Optional.of(
+                new ClusterStatus(membership.self(), membership.all(), absent.all(), byOwner, maintenance.warning()));
+    }
+
+    @Override
+    public boolean dismiss(String gatewayId) throws IOException {
+        return absent.dismiss(gatewayId);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster;
 
 import io.rollcall.etcd.StatusResponse;
+import io.rollcall.server.cluster.membership.AbsentGateways;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
@@ -33,6 +34,7 @@ final class EtcdMaintenance {
     private final GatewayLease lease;
     private final EtcdCompactor compactor;
     private final Supplier<SortedSet<String>> differingSettings;
+    private final AbsentGateways absent;
     private final Alarms alarms;
     private final boolean isDev;
     private final ScheduledExecutorService timer;
@@ -46,6 +48,7 @@ final class EtcdMaintenance {
             GatewayLease lease,
             EtcdCompactor compactor,
             Supplier<SortedSet<String>> differingSettings,
+            AbsentGateways absent,
             Alarms alarms,
             boolean isDev,
             ScheduledExecutorService timer) {
@@ -55,6 +58,7 @@ final class EtcdMaintenance {
         this.lease = lease;
         this.compactor = compactor;
         this.differingSettings = differingSettings;
+        this.absent = absent;
         this.alarms = alarms;
         this.isDev = isDev;
         this.timer = timer;
@@ -62,6 +66,7 @@ final class EtcdMaintenance {
 
     void start() {
         var unusedCheck = timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        var unusedAbsent = timer.scheduleWithFixedDelay(this::checkAbsentGateways, 0, 1, TimeUnit.SECONDS);
         var unusedCompaction =
                 timer.scheduleWithFixedDelay(this::compact, 0, EtcdCompactor.INTERVAL.toSeconds(), TimeUnit.SECONDS);
     }
@@ -122,6 +127,16 @@ final class EtcdMaintenance {
                     "upgrade etcd to 3.4.31, 3.5.13 or later");
         } catch (IOException e) {
             log.debug("etcd health check failed", e); // FreshnessMonitor raises the alarm if etcd is unreachable
+        }
+    }
+
+    private void checkAbsentGateways() {
+        try {
+            if (!store.isRolledBack() && !store.isOutdated()) {
+                absent.check();
+            }
+        } catch (IOException e) {
+            log.debug("could not delete the record of an absent gateway; will retry shortly", e);
         }
     }
 

@@ -96,6 +96,11 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
+    public boolean dismiss(String gatewayId) {
+        return false;
+    }
+
+    @Override
     public void configure(GatewayConfig changed) {}
 
     @Override

@@ -14,6 +14,7 @@ import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.console.events.AuditEvents;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -125,19 +126,27 @@ public final class GatewayReports implements ConsoleReports {
     }
 
     private static GatewayClusterView view(ClusterStatus status) {
-        List<GatewayMemberView> gateways = status.members().stream()
-                .map(member -> new GatewayMemberView(
-                        member.id(),
-                        member.nodes(),
-                        member.console(),
-                        member.version(),
-                        member.since(),
-                        status.namespacesOf(member.id()),
-                        member.id().equals(status.self()),
-                        OptionalLong.of(member.behind()),
-                        member.at()))
+        List<GatewayMemberView> gateways = Stream.concat(
+                        status.members().stream().map(member -> view(status, member, GatewayState.RUNNING)),
+                        status.absent().stream()
+                                .map(last -> view(
+                                        status, last, last.isLeaving() ? GatewayState.STOPPED : GatewayState.LOST)))
                 .toList();
         return new GatewayClusterView(gateways, status.unownedNamespaces(), status.warning());
+    }
+
+    private static GatewayMemberView view(ClusterStatus status, Member member, GatewayState state) {
+        return new GatewayMemberView(
+                member.id(),
+                state,
+                member.nodes(),
+                member.console(),
+                member.version(),
+                member.since(),
+                status.namespacesOf(member.id()),
+                member.id().equals(status.self()),
+                state == GatewayState.RUNNING ? OptionalLong.of(member.behind()) : OptionalLong.empty(),
+                member.at());
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ResetBootstrap;
+import java.io.IOException;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
- * forwarded to that gateway instead. Thread-safe.
+ * forwarded to that gateway instead. Also dismisses absent gateways. Thread-safe.
  */
 public final class RegistryActions implements ConsoleActions, ActionHandler {
     private static final int DEADLINE_SECONDS = 10;
@@ -35,16 +36,24 @@ public final class RegistryActions implements ConsoleActions, ActionHandler {
     private final Registry registry;
     private final ActionHandler remote;
     private final NoOwnerRetry noOwnerRetry;
+    private final Dismissal dismissal;
     private final Clock clock;
+
+    /** See {@link io.rollcall.server.cluster.Cluster#dismiss}. */
+    public interface Dismissal {
+        boolean dismiss(String gatewayId) throws IOException;
+    }
 
     /**
      * @param remote forwards actions for namespaces that another gateway owns
      * @param noOwnerRetry the retry policy for namespaces that currently have no owner
      */
-    public RegistryActions(Registry registry, ActionHandler remote, NoOwnerRetry noOwnerRetry, Clock clock) {
+    public RegistryActions(
+            Registry registry, ActionHandler remote, NoOwnerRetry noOwnerRetry, Dismissal dismissal, Clock clock) {
         this.registry = registry;
         this.remote = remote;
         this.noOwnerRetry = noOwnerRetry;
+        this.dismissal = dismissal;
         this.clock = clock;
     }
 
@@ -61,6 +70,13 @@ public final class RegistryActions implements ConsoleActions, ActionHandler {
                         .setEpoch(epoch)
                         .setForce(force)
                         .setReason(reason)));
+    }
+
+    @Override
+    public void dismissGateway(String id) throws IOException, ActionRefusedException {
+        if (!dismissal.dismiss(id)) {
+            throw new ActionRefusedException("Nothing was changed: the gateway has returned or was already dismissed.");
+        }
     }
 
     private static AdministratorAction.Builder action(Actor actor, String namespace) {

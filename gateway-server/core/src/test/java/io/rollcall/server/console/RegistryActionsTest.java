@@ -60,7 +60,8 @@ class RegistryActionsTest {
                 System::nanoTime);
         Registrations.register(registry.of(ALPHA), 1, 11);
         Registrations.register(registry.of(ALPHA), 2, 22);
-        actions = new RegistryActions(registry, Forwarding.NONE, NoOwnerRetry.NONE, Clock.systemUTC());
+        actions =
+                new RegistryActions(registry, Forwarding.NONE, NoOwnerRetry.NONE, gateway -> false, Clock.systemUTC());
     }
 
     @AfterEach

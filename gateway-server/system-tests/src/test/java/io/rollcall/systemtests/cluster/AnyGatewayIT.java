@@ -163,6 +163,7 @@ class AnyGatewayIT {
             assertThat(heartbeat(unary, 1, 11).getStatus()).isEqualTo("acknowledged");
             assertThat(register(unregistered, 2, 22).getIsBootstrap()).isFalse();
             assertAcknowledged(stream);
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(other)).contains("type=\"gateway_missing\""));
 
             other.shutDown();
             assertThat(Script.output("audit-verify", first.dataDir(), other.dataDir()))

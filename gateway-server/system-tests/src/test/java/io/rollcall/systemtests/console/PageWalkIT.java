@@ -51,6 +51,7 @@ class PageWalkIT extends ChromiumIT {
             "/events/gateway-5",
             "/security",
             "/gateways",
+            "/gateways/c3a95e0d47f1b268/dismiss",
             "/connect?namespace=vision-train&node=17",
             "/account",
             "/accounts",

@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster.membership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.ops.system.Version;
@@ -16,7 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes this gateway's membership record ({@link Member}) in etcd, attached to this gateway's lease.
+ * Publishes this gateway's membership record ({@link Member}) in etcd, attached to this gateway's lease. A copy without
+ * a lease remains for {@link AbsentGateways}.
  *
  * <p>Threading: {@link #publish} must be called from one thread. The other methods may be called from any thread.
  */
@@ -125,8 +127,10 @@ public final class MemberPublisher {
         if (leaseId != publishedLease
                 || member.needsImmediatePublish(lastPublished)
                 || now - publishedAt >= PUBLISH_INTERVAL.toNanos()) {
+            ByteString record = member.write();
             TxnRequest put = TxnRequest.newBuilder()
-                    .addSuccess(Requests.put(keys.gateway(self), member.write(), leaseId))
+                    .addSuccess(Requests.put(keys.gateway(self), record, leaseId))
+                    .addSuccess(Requests.put(keys.lastRecord(self), record, 0))
                     .build();
             publishedRevision = etcd.txn(put).getHeader().getRevision();
             publishedLease = leaseId;

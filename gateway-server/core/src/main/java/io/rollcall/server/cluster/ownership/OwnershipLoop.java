@@ -124,10 +124,6 @@ public final class OwnershipLoop {
      * gateway still serves and forwards requests from nodes.
      */
     public void leave() {
-        if (membership.all().size() < 2) {
-            // No other gateway can take over, so keep the namespaces and let in-flight calls complete.
-            return;
-        }
         publisher.reportLeaving();
         try {
             // Publish this gateway's status so that the other gateways learn about the shutdown. Stop waiting if etcd
@@ -135,7 +131,10 @@ public final class OwnershipLoop {
             CompletableFuture.runAsync(this::tickAndLog, timer)
                     .completeOnTimeout(null, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .get();
-            slots.leave().get(LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            // If no other gateway can take over, keep the namespaces and let in-flight calls complete.
+            if (membership.all().size() > 1) {
+                slots.leave().get(LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            }
         } catch (ExecutionException | TimeoutException e) {
             log.warn("failed to hand over namespaces; other gateways will take over after this gateway exits", e);
         } catch (InterruptedException e) {

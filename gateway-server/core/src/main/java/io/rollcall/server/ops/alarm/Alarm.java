@@ -123,6 +123,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         SETTINGS_MISMATCH,
         /**
+         * Another gateway disappeared without a graceful shutdown, or the only other gateway has been stopped for ten
+         * minutes. Start that gateway, or dismiss it on the console's Gateways page.
+         */
+        GATEWAY_MISSING,
+        /**
          * Another gateway is unreachable or refuses connections from this gateway. This gateway refuses heartbeats and
          * writes for the namespaces that the other gateway owns.
          */

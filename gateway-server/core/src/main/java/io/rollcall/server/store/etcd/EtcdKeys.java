@@ -14,6 +14,7 @@ import java.util.Optional;
  *   w/format          the storage format; format 1 if the key is missing
  *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
  *   w/gateway/ID      a running gateway; attached to its lease
+ *   w/last/ID         a copy of a gateway's latest w/gateway/ID, which outlasts the lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
@@ -77,6 +78,11 @@ public record EtcdKeys(String prefix) {
     /** Extracts the gateway id from a key that starts with the {@link #gateways} prefix. */
     public String gatewayId(ByteString key) {
         return key.substring(gateways().size()).toStringUtf8();
+    }
+
+    /** Returns the key of a gateway's last membership record. For an empty id, returns the prefix of these keys. */
+    public ByteString lastRecord(String id) {
+        return key("w/last/" + id);
     }
 
     public ByteString idLock(String id) {
