@@ -394,6 +394,7 @@ public final class Gateway implements AutoCloseable {
                 new RestartCheck(config, changed -> {
                     ConsoleServer.checkCredentials(changed);
                     Cluster.checkCredentials(changed, clock);
+                    cluster.checkAddress(changed);
                 }),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 changed -> quotas.replace(changed.quotas()),

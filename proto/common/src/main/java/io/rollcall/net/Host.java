@@ -46,6 +46,13 @@ public final class Host {
     private static final Pattern NO_SINGLE_HOST =
             Pattern.compile("(0|22[4-9]|23\\d)(\\.\\d+){3}|255(\\.255){3}|::|ff\\p{XDigit}{2}:.*");
 
+    /** Matches the canonical forms of 169.254.0.0/16 and fe80::/10 (RFC 3927, RFC 4291 §2.5.6). */
+    private static final Pattern LINK_LOCAL = Pattern.compile("169\\.254(\\.\\d+){2}|fe[89ab]\\p{XDigit}:.*");
+
+    /** Matches the canonical forms of 127.0.0.0/8 and ::1, and the names for them (RFC 6761 §6.3). */
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)127(\\.\\d+){3}|::1|(.*\\.)?localhost(\\.localdomain)?\\.?");
+
     private static final int GROUPS = 8;
 
     private Host() {}
@@ -91,6 +98,24 @@ public final class Host {
     }
 
     /**
+     * Like {@link #connectable}, but also refuses a link-local address, which has no meaning beyond one network link.
+     *
+     * @throws BadAddressException if the text is invalid, or other machines cannot rely on the host
+     */
+    public static String advertisable(String text) {
+        String host = connectable(text);
+        if (LINK_LOCAL.matcher(host).matches()) {
+            throw new BadAddressException(text, "an address that other hosts can connect to, not a link-local address");
+        }
+        return host;
+    }
+
+    /** Returns whether {@code canonical}, a host in canonical form, means the local machine. Resolves no name. */
+    public static boolean isLoopback(String canonical) {
+        return LOOPBACK.matcher(canonical).matches();
+    }
+
+    /**
      * Returns whether {@code canonical}, a host in canonical form, is an IP address and therefore needs no DNS lookup.
      * Returns false for an IPv6 address with a zone, such as {@code fe80::1%eth0}, because the zone names a network
      * interface on one particular machine.
@@ -131,7 +156,7 @@ public final class Host {
     /**
      * Returns the canonical form of an address. If an IPv6 address has a zone, such as {@code %eth0}, the zone is kept.
      */
-    static String of(InetAddress address) {
+    public static String of(InetAddress address) {
         String text = address.getHostAddress();
         if (!(address instanceof Inet6Address)) {
             return text;

@@ -57,6 +57,14 @@ public interface Cluster extends Reloadable, AutoCloseable {
         }
     }
 
+    /**
+     * Checks the address that a restart with a changed configuration would advertise to other gateways (I3). May block
+     * on DNS lookups.
+     *
+     * @throws IllegalArgumentException if other gateways could not reach this gateway at that address
+     */
+    void checkAddress(GatewayConfig changed);
+
     Audit audit();
 
     RegistryStore registryStore();
@@ -67,7 +75,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
     /** Returns whether the registry survives a restart. */
     boolean isDurable();
 
-    /** Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces. */
+    /**
+     * Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces.
+     *
+     * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
+     */
     void join(Registry registry);
 
     /**

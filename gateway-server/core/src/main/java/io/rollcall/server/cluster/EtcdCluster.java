@@ -9,9 +9,11 @@ import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
 import io.rollcall.server.cluster.membership.AbsentGateways;
+import io.rollcall.server.cluster.membership.AddressConflicts;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
+import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
@@ -70,6 +72,7 @@ final class EtcdCluster implements Cluster {
     private final MemberPublisher publisher;
     private final OwnershipLoop loop;
     private final PeerDirectory peers;
+    private final AddressConflicts conflicts;
     private final EtcdMaintenance maintenance;
     private final FreshnessMonitor freshnessMonitor;
     private final Membership membership;
@@ -122,8 +125,13 @@ final class EtcdCluster implements Cluster {
         audit.roster().joined(self, store.registryId());
         Roster roster = new Roster(etcd, keys, self, config.get(Setting.AUDIT_RETENTION), clock, audit.roster());
         loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, ownershipTimer);
-        PeerFailureDetector failureDetector = new PeerFailureDetector(etcd, membership, slots::owners, background);
-        peers = new PeerDirectory(config.get(Setting.HOST), membership, slots, publisher, failureDetector, alarms);
+        // Choose the address only now that etcd has responded, because the choice may depend on the route to etcd.
+        LocalNetwork network = new LocalNetwork();
+        AdvertisedHost host = AdvertisedHost.of(config, network);
+        conflicts = new AddressConflicts(membership, network, ticker);
+        PeerFailureDetector failureDetector =
+                new PeerFailureDetector(etcd, membership, slots::owners, network, background);
+        peers = new PeerDirectory(host, membership, slots, publisher, failureDetector, alarms);
         maintenance = new EtcdMaintenance(
                 etcd,
                 store,
@@ -154,6 +162,11 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
+    public void checkAddress(GatewayConfig changed) {
+        conflicts.checkReload(changed);
+    }
+
+    @Override
     public Audit audit() {
         return audit;
     }
@@ -175,6 +188,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void join(Registry registry) {
+        conflicts.checkStart(config, peers.host());
         freshnessMonitor.start();
         maintenance.start();
         loop.join(registry);
@@ -193,10 +207,11 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void advertise(int nodePort, int consolePort) {
-        AdvertisedHost host = AdvertisedHost.of(config.get(Setting.HOST));
         publisher.advertise(
-                host.address(nodePort),
-                config.get(Setting.CONSOLE_URL).map(URI::toString).orElse("https://" + host.address(consolePort)));
+                peers.host().nodeAddress(nodePort),
+                config.get(Setting.CONSOLE_URL)
+                        .map(URI::toString)
+                        .orElse(peers.host().consoleUrl(consolePort)));
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.cluster.membership.AdvertisedHost;
+import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -47,6 +49,13 @@ final class StandaloneCluster implements Cluster {
         resources.register(audit::close);
         consoleStore = SqliteConsoleStore.open(dataDir);
         resources.register(consoleStore::close);
+    }
+
+    @Override
+    public void checkAddress(GatewayConfig changed) {
+        if (changed.isShared()) {
+            var unused = AdvertisedHost.of(changed, new LocalNetwork());
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.rollcall.server.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.net.Host;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.system.OpenFiles;
 import java.nio.file.Path;
@@ -83,6 +84,7 @@ public final class ConfigReader {
         });
         checkEtcd();
         checkPeers();
+        checkAdvertisedAddress();
         checkIfParsed(Setting.SUSPECT_AFTER, Setting.NODE_TIMEOUT, (suspectAfter, timeout) -> {
             if (suspectAfter.filter(after -> after.compareTo(timeout) > 0).isPresent()) {
                 problems.add("suspect-after: " + Durations.format(suspectAfter.get())
@@ -145,6 +147,23 @@ public final class ConfigReader {
                 }
             });
         }
+    }
+
+    private void checkAdvertisedAddress() {
+        checkIfParsed(Setting.ADVERTISE_PORTS, Setting.PEER_PORT, (ports, peerPort) -> {
+            if (ports.peer().isPresent() && peerPort.isEmpty()) {
+                problems.add("advertise-ports: has a peer port, but peer-port is not set (set both or neither)");
+            }
+            // With a translated port, a proxy on this machine may forward the connections to a loopback address.
+            if (ports.peer().isEmpty() && peerPort.isPresent()) {
+                checkIfParsed(Setting.HOST, Setting.ADVERTISE_HOST, (host, advertised) -> {
+                    if (Host.isLoopback(host) && advertised.isPresent() && !Host.isLoopback(advertised.get())) {
+                        problems.add("advertise-host: other gateways cannot connect to " + advertised.get()
+                                + ", because this gateway listens only on " + host + " (set host to 0.0.0.0)");
+                    }
+                });
+            }
+        });
     }
 
     private boolean isOnEtcd() {

@@ -55,7 +55,7 @@ public final class Setting<T> {
             "host",
             ReloadMode.AT_START,
             "localhost",
-            (text, directory) -> host(text),
+            (text, directory) -> host(text, Host::canonical),
             "Host name or IP address to listen on. Applies to all ports.",
             "HOST");
     public static final Setting<Integer> PORT = number(
@@ -179,6 +179,26 @@ public final class Setting<T> {
             "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway"
                     + " owns. Requires the etcd store. Use 0 to pick a free port. Forwarding is disabled if not set.",
             "N");
+
+    /** If the value is empty, the gateway derives the host from {@link #HOST}. */
+    public static final Setting<Optional<String>> ADVERTISE_HOST = new Setting<>(
+            "advertise-host",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(host(text, Host::advertisable)),
+            "Host name or IP address, without a port, at which other gateways reach this gateway. Defaults to host."
+                    + " If host is a wildcard address, defaults to the machine's host name if that has a domain, and"
+                    + " otherwise to the address from which the machine reaches etcd.",
+            "HOST");
+
+    public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
+            "advertise-ports",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
+            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092. Each"
+                    + " defaults to the port on which the gateway listens. For the console, set console-url.",
+            "LIST");
 
     public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
             "peer-certificate",
@@ -707,9 +727,9 @@ public final class Setting<T> {
         return text;
     }
 
-    private static String host(String text) {
+    private static String host(String text, Function<String, String> parser) {
         try {
-            return Host.canonical(text);
+            return parser.apply(text);
         } catch (BadAddressException e) {
             throw new IllegalArgumentException("expected " + e.expected(), e);
         }

@@ -76,6 +76,8 @@ enum SettingGroup {
             Setting.CLUSTER_LEASE_TTL,
             Setting.CLUSTER_GRACE,
             Setting.PEER_PORT,
+            Setting.ADVERTISE_HOST,
+            Setting.ADVERTISE_PORTS,
             Setting.PEER_CERTIFICATE,
             Setting.PEER_KEY,
             Setting.PEER_CA,

@@ -33,12 +33,12 @@ final class GatewayHost implements AutoCloseable {
         this.host = host;
         this.certs = certs;
         this.dir = Files.createDirectories(dir);
-        arguments = new ArrayList<>(options);
-        arguments.addAll(List.of(
+        arguments = new ArrayList<>(List.of(
                 "--config=" + certs.configuration(),
                 "--data-dir=" + dir.resolve("data"),
                 "--host=" + host.address(),
                 "--peer-port=8092"));
+        arguments.addAll(options);
         issue("tls-", CertificateSpec.server("CN=gateway").address(host.address()));
         issue("peer-", DevCerts.peer(toString()));
         start(GatewayJvm.CLASS_PATH);

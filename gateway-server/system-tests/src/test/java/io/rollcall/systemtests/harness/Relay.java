@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A TCP proxy for a local server. A test can close the proxy or its connections while the server keeps running. */
 public final class Relay implements AutoCloseable {
-    private final int serverPort;
+    private volatile int serverPort;
     private final ChunkHook hook;
     private final ServerSocket listening = new ServerSocket();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -42,6 +42,12 @@ public final class Relay implements AutoCloseable {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Forwards new connections to another port, and closes the open ones. */
+    public void redirect(int port) {
+        serverPort = port;
+        closeConnections();
     }
 
     public String target() {

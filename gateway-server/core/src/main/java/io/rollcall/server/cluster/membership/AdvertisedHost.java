@@ -3,43 +3,89 @@ package io.rollcall.server.cluster.membership;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.config.AdvertisedPorts;
+import io.rollcall.server.config.EtcdEndpoint;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.List;
+import java.util.Optional;
 
-/** The host name or address at which other machines connect to this gateway. */
-public record AdvertisedHost(String name) {
-    private static final Logger log = LoggerFactory.getLogger(AdvertisedHost.class);
-
+/**
+ * The host and ports at which other machines connect to this gateway. The host is the first of these that applies:
+ *
+ * <ol>
+ *   <li>The setting {@code advertise-host}.
+ *   <li>The setting {@code host}, unless it is a wildcard address such as 0.0.0.0.
+ *   <li>The machine's host name, if it is qualified with a domain. Other machines often cannot resolve a bare name,
+ *       such as the name of a container.
+ *   <li>The address from which the machine reaches etcd, because all gateways are connected to that network.
+ *   <li>If etcd runs on this machine, the address of the machine's host name, or the name if that address is a loopback
+ *       address.
+ * </ol>
+ */
+public record AdvertisedHost(String name, AdvertisedPorts ports) {
     /**
-     * Returns the host on which this gateway listens, or this machine's host name if that host is a wildcard address
-     * such as 0.0.0.0.
+     * Chooses the host. May block on DNS lookups.
+     *
+     * @throws IllegalArgumentException if the gateway has a peer port, and other gateways could not connect to the host
      */
-    public static AdvertisedHost of(String host) {
-        try {
-            boolean isWildcard = InetAddress.getByName(host).isAnyLocalAddress();
-            return new AdvertisedHost(isWildcard ? InetAddress.getLocalHost().getHostName() : host);
-        } catch (UnknownHostException e) {
-            log.debug("cannot resolve the host name to advertise; using the configured host", e);
-            return new AdvertisedHost(host);
+    public static AdvertisedHost of(GatewayConfig config, LocalNetwork network) {
+        String listening = config.get(Setting.HOST);
+        String name = config.get(Setting.ADVERTISE_HOST)
+                .or(() -> isWildcard(listening, network) ? detect(config, network) : Optional.empty())
+                .orElse(listening);
+        if (config.get(Setting.PEER_PORT).isPresent()) {
+            try {
+                var unused = Host.advertisable(name);
+            } catch (BadAddressException e) {
+                throw new IllegalArgumentException(
+                        "host: other gateways cannot connect to " + e.getMessage()
+                                + "; set advertise-host to the name or address at which they reach this gateway",
+                        e);
+            }
         }
+        return new AdvertisedHost(name, config.get(Setting.ADVERTISE_PORTS));
     }
 
-    /** Returns {@code host:port}. */
-    public String address(int port) {
-        return HostPort.text(name, port);
+    private static boolean isWildcard(String host, LocalNetwork network) {
+        return network.resolve(host).stream().anyMatch(InetAddress::isAnyLocalAddress);
     }
 
-    /** @throws IllegalArgumentException if other gateways cannot connect to this host */
-    public HostPort peerAddress(int port) {
-        try {
-            return new HostPort(Host.connectable(name), port);
-        } catch (BadAddressException e) {
-            throw new IllegalArgumentException(
-                    "host: other gateways cannot connect to " + e.getMessage()
-                            + "; set host to this machine's address, or make the machine's host name resolvable",
-                    e);
-        }
+    private static Optional<String> detect(GatewayConfig config, LocalNetwork network) {
+        Optional<InetAddress> machine = network.localHost();
+        Optional<String> name = machine.map(InetAddress::getHostName);
+        return name.filter(found -> found.contains(".") && !Host.isLoopback(found))
+                .or(() -> addressTowardsEtcd(config.get(Setting.ETCD_ENDPOINTS), network))
+                .or(() -> machine.filter(AdvertisedHost::isExternal).map(Host::of))
+                .or(() -> name);
+    }
+
+    private static Optional<String> addressTowardsEtcd(List<EtcdEndpoint> endpoints, LocalNetwork network) {
+        return endpoints.stream()
+                .flatMap(endpoint -> network.resolve(endpoint.address().host()).stream())
+                .flatMap(member -> network.sourceAddress(member).stream())
+                .filter(AdvertisedHost::isExternal)
+                .map(Host::of)
+                .findFirst();
+    }
+
+    private static boolean isExternal(InetAddress address) {
+        return !address.isLoopbackAddress() && !address.isLinkLocalAddress() && !address.isAnyLocalAddress();
+    }
+
+    /** Returns the {@code host:port} to which nodes connect, given the port on which the gateway listens for them. */
+    public String nodeAddress(int boundPort) {
+        return HostPort.text(name, ports.node().orElse(boundPort));
+    }
+
+    /** Returns the address to which other gateways connect, given the port on which the gateway listens for them. */
+    public HostPort peerAddress(int boundPort) {
+        return new HostPort(name, ports.peer().orElse(boundPort));
+    }
+
+    /** Returns the URL of a console that is not behind a proxy or NAT. */
+    public String consoleUrl(int boundPort) {
+        return "https://" + HostPort.text(name, boundPort);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberPublisher {
     /** The interval at which each gateway republishes its record. The record includes the gateway's replication lag. */
-    private static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(5);
+    static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(5);
 
     private final Etcd etcd;
     private final EtcdKeys keys;

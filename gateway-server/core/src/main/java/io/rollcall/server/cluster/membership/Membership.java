@@ -109,13 +109,12 @@ public final class Membership implements KeyListener {
         return differing;
     }
 
-    /** Returns the etcd lease ids of the other gateways whose peer port has the given address. */
-    List<Long> leasesAt(HostPort peerAddress) {
-        return running.values().stream()
-                .filter(member -> !member.gateway().id().equals(self))
-                .filter(member -> peerAddress.equals(member.gateway().peers()))
-                .map(RunningGateway::lease)
-                .toList();
+    /** Returns the etcd lease id of another gateway, provided that the gateway still advertises the given address. */
+    Optional<Long> leaseOf(String id, HostPort peerAddress) {
+        return Optional.ofNullable(running.get(id))
+                .filter(member ->
+                        !id.equals(self) && peerAddress.equals(member.gateway().peers()))
+                .map(RunningGateway::lease);
     }
 
     /**

@@ -4,8 +4,10 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.Etcd;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,56 +29,59 @@ public final class PeerFailureDetector {
     private final Etcd etcd;
     private final Membership membership;
     private final Supplier<Set<String>> owners;
+    private final LocalNetwork network;
     private final Executor background;
 
     /**
      * @param owners returns the ids of the gateways that own namespaces. Only these gateways are probed.
      * @param background an executor whose tasks may block on the network
      */
-    public PeerFailureDetector(Etcd etcd, Membership membership, Supplier<Set<String>> owners, Executor background) {
+    public PeerFailureDetector(
+            Etcd etcd, Membership membership, Supplier<Set<String>> owners, LocalNetwork network, Executor background) {
         this.etcd = etcd;
         this.membership = membership;
         this.owners = owners;
+        this.network = network;
         this.background = background;
     }
 
-    /** Probes the peer port with the given address, after the connection to that port was lost. Does not block. */
-    public void onDisconnect(HostPort peer) {
-        background.execute(() -> revokeIfDead(peer));
+    /**
+     * Probes a gateway's peer port after a connection to it was lost. That gateway must have responded on the
+     * connection, because a refusal at a wrongly advertised address is no evidence about the gateway. Does not block.
+     */
+    public void onDisconnect(String gateway, HostPort address) {
+        background.execute(() -> revokeIfDead(gateway, address));
         // Probe the peer's port a second time after a short delay. An exiting process may close its connections before
         // it closes its listening socket, so the first probe may still connect.
         CompletableFuture.delayedExecutor(SECOND_PROBE_DELAY_MILLIS, TimeUnit.MILLISECONDS, background)
-                .execute(() -> revokeIfDead(peer));
+                .execute(() -> revokeIfDead(gateway, address));
     }
 
-    private void revokeIfDead(HostPort peer) {
-        if (isOwner(peer) && refusesConnections(peer)) {
-            log.info("the gateway at {} refuses connections and is presumed dead; revoking its etcd lease", peer);
+    void revokeIfDead(String gateway, HostPort address) {
+        Optional<Long> lease = membership.leaseOf(gateway, address);
+        if (lease.isPresent() && owners.get().contains(gateway) && refusesConnections(address)) {
+            log.info("the gateway at {} refuses connections and is presumed dead; revoking its etcd lease", address);
             try {
-                for (long lease : membership.leasesAt(peer)) {
-                    etcd.revoke(lease);
-                }
+                etcd.revoke(lease.get());
             } catch (IOException e) {
                 log.debug("failed to revoke the peer's etcd lease; waiting for the lease to expire", e);
             }
         }
     }
 
-    private boolean isOwner(HostPort peer) {
-        return owners.get().stream()
-                .flatMap(id -> membership.findPeer(id).stream())
-                .anyMatch(owner -> peer.equals(owner.peers()));
-    }
-
-    private static boolean refusesConnections(HostPort address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MILLIS);
-            return false;
-        } catch (ConnectException refused) {
-            return true;
-        } catch (IOException e) {
-            log.debug("the gateway at {} cannot be reached", address, e);
-            return false;
+    /** A host name may have several addresses, and a running gateway need not listen on all of them. */
+    private boolean refusesConnections(HostPort peer) {
+        boolean isRefused = false;
+        for (InetAddress address : network.resolve(peer.host())) {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(address, peer.port()), CONNECT_TIMEOUT_MILLIS);
+                return false;
+            } catch (ConnectException refused) {
+                isRefused = true;
+            } catch (IOException e) {
+                log.debug("the gateway at {} cannot be reached: {}", peer, e.getMessage());
+            }
         }
+        return isRefused;
     }
 }

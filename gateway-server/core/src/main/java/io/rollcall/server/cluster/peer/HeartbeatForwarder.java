@@ -70,7 +70,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     private record PendingHeartbeat(
             ForwardedHeartbeat.Builder heartbeat, CompletableFuture<HeartbeatOutcome> outcome) {}
 
-    /** @param onDisconnect called if the peer closes the stream */
+    /** @param onDisconnect called if the peer closes the stream after it has replied on that stream */
     HeartbeatForwarder(PeerServiceStub peer, Ticker ticker, Runnable onDisconnect) {
         this.peer = peer;
         this.ticker = ticker;
@@ -204,7 +204,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     public void onCompleted() {
         boolean wasOpen = !isClosed;
         close();
-        if (wasOpen) {
+        if (wasOpen && hasEverReplied) {
             onDisconnect.run();
         }
     }

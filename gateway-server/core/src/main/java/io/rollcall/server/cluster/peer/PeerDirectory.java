@@ -13,21 +13,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects the peer links with the membership and the slots in etcd. Looks up the peer port of a namespace's owner, and
  * publishes what the links observe. Thread-safe; no method blocks.
  *
- * @param host the host on which this gateway listens
+ * @param host the host at which other gateways reach this gateway
  */
 public record PeerDirectory(
-        String host,
+        AdvertisedHost host,
         Membership membership,
         SlotClaimer slots,
         MemberPublisher publisher,
         PeerFailureDetector failureDetector,
         Alarms alarms)
         implements PeerLinks.Peers {
+    private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
+
     /** Returns whether another gateway owns at least one namespace and has a peer port. */
     public boolean hasOwningPeer() {
         return slots.owners().stream().anyMatch(owner -> peer(owner).isPresent());
@@ -47,16 +51,13 @@ public record PeerDirectory(
 
     @Override
     public void onDisconnect(PeerAddress peer) {
-        failureDetector.onDisconnect(peer.address());
+        failureDetector.onDisconnect(peer.gateway(), peer.address());
     }
 
-    /**
-     * Publishes this gateway's peer port and the SPIFFE ID in its peer certificate.
-     *
-     * @throws IllegalArgumentException if other gateways could not connect to this gateway's host
-     */
+    /** Publishes this gateway's peer port and the SPIFFE ID in its peer certificate. */
     void advertisePeerPort(int port, String peerId) {
-        publisher.advertisePeerPort(AdvertisedHost.of(host).peerAddress(port), peerId);
+        log.info("listening on peer port {}, which is advertised as {}", port, host.peerAddress(port));
+        publisher.advertisePeerPort(host.peerAddress(port), peerId);
     }
 
     /** Publishes the addresses of the peers that do not respond, and of the peers whose certificate is revoked. */
@@ -74,6 +75,6 @@ public record PeerDirectory(
         return membership
                 .findPeer(id)
                 .map(member -> new PeerAddress(
-                        Objects.requireNonNull(member.peers()), Objects.requireNonNull(member.peerId())));
+                        Objects.requireNonNull(member.peers()), Objects.requireNonNull(member.peerId()), id));
     }
 }

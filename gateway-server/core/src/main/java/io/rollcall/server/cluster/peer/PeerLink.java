@@ -31,7 +31,7 @@ public final class PeerLink implements AutoCloseable {
     private final ManagedChannel channel;
     private final HeartbeatForwarder heartbeats;
 
-    /** @param onDisconnect called if the peer closes the connection */
+    /** @param onDisconnect called if the peer closes the connection after it has replied on that connection */
     PeerLink(ManagedChannel channel, Ticker ticker, Runnable onDisconnect) {
         this.channel = channel;
         this.heartbeats = new HeartbeatForwarder(PeerServiceGrpc.newStub(channel), ticker, onDisconnect);

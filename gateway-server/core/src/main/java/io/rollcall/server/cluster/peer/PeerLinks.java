@@ -42,7 +42,7 @@ public final class PeerLinks implements AutoCloseable {
         /** Returns the other gateways that accept connections from peers. */
         Set<PeerAddress> others();
 
-        /** Called when the connection to a peer is lost. Must not block. */
+        /** Called when a connection on which the peer has replied is lost. Must not block. */
         void onDisconnect(PeerAddress peer);
     }
 

@@ -33,7 +33,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     /** What an operator should check if gateways cannot reach each other. */
     static final String REMEDY =
             "make sure that every gateway can reach etcd and the other gateways' peer ports, and check the settings"
-                    + " peer-certificate, peer-ca and peer-crl";
+                    + " advertise-host, peer-certificate, peer-ca and peer-crl";
 
     private static final WatchedFiles.AlarmText INVALID_FILES_ALARM = new WatchedFiles.AlarmText(
             "the new peer certificate, key, CA bundle or revocation list cannot be used",
@@ -47,6 +47,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     private final PeerTrust trust;
     private final PeerTls tls;
     private final WatchedFiles files;
+    private final GatewayIdCheck idCheck;
     private final PeerLinks links;
     private final PeerInterceptor authentication;
     private final SocketTracker sockets;
@@ -84,7 +85,8 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
             tls.reload();
             return Outcome.APPLIED;
         });
-        this.links = new PeerLinks(directory, to -> tls.connect(to.address(), to.id()), ticker);
+        this.idCheck = new GatewayIdCheck(directory.membership().self());
+        this.links = new PeerLinks(directory, to -> tls.connect(to.address(), to.id(), idCheck.callsTo(to)), ticker);
         this.authentication = new PeerInterceptor(trust, directory.membership()::isRunning, refusals);
         this.sockets = SocketTracker.forPeers(handshakes, ticker);
     }
@@ -106,10 +108,13 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
      * Opens the peer port and advertises it to the other gateways.
      *
      * @param interceptors the interceptors for all services, outermost first
-     * @throws IllegalArgumentException if the address cannot be bound or advertised
+     * @throws IllegalArgumentException if the address cannot be bound
      */
     public void listen(List<ServerInterceptor> interceptors, List<ServerServiceDefinition> services) {
-        endpoint = new PeerEndpoint(host, port, tls, sockets, authentication, interceptors, services);
+        // The id is checked last, so that only authenticated gateways receive this gateway's id.
+        List<ServerInterceptor> all =
+                Stream.concat(interceptors.stream(), Stream.of(idCheck)).toList();
+        endpoint = new PeerEndpoint(host, port, tls, sockets, authentication, all, services);
         directory.advertisePeerPort(endpoint.start().port(), tls.id());
     }
 
@@ -134,6 +139,24 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
                 "this gateway refuses heartbeats and writes for the namespaces that those gateways own,"
                         + " until the connection recovers or the namespaces get a new owner",
                 REMEDY);
+        reportWrongAddresses();
+    }
+
+    private void reportWrongAddresses() {
+        Set<PeerAddress> peers = directory.others();
+        idCheck.retain(peers);
+        List<String> wrong = peers.stream()
+                .flatMap(peer -> idCheck.reachedInsteadOf(peer).or(() -> tls.reachedInsteadOf(peer)).stream()
+                        .map(other -> "gateway " + peer.gateway() + " advertises " + peer.address()
+                                + ", but that address leads to " + other))
+                .sorted()
+                .toList();
+        alarms.raiseIf(
+                !wrong.isEmpty(),
+                AlarmType.PEER_ADDRESS,
+                String.join("; ", wrong),
+                "this gateway cannot forward heartbeats and writes to a gateway that advertises a wrong address",
+                "correct advertise-host and advertise-ports on that gateway, or the DNS record or NAT rule for its address");
     }
 
     /** Does nothing, because changes to the paths of the peer TLS files require a restart. */

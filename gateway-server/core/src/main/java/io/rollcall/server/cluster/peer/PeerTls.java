@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster.peer;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
@@ -57,6 +58,9 @@ public final class PeerTls {
      */
     private final Map<String, Reason> refusals = new ConcurrentHashMap<>();
 
+    /** Maps each expected SPIFFE ID and address to the SPIFFE ID of the gateway that was found there instead. */
+    private final Map<Map.Entry<String, HostPort>, String> otherGateways = new ConcurrentHashMap<>();
+
     /** @throws IllegalArgumentException if a file cannot be used; the message names the file */
     public PeerTls(GatewayConfig config, PeerTrust trust, Clock clock) {
         this.config = config;
@@ -112,19 +116,22 @@ public final class PeerTls {
      *
      * @param id the SPIFFE ID that the peer's certificate must have
      */
-    public ManagedChannel connect(HostPort address, String id) {
+    public ManagedChannel connect(HostPort address, String id, ClientInterceptor... interceptors) {
         AtomicReference<PeerTrust.@Nullable Peer> authenticatedPeer = new AtomicReference<>();
         X509ExtendedTrustManager trustManager = trust.trustManagerFor(
                 id,
                 accepted -> {
                     authenticatedPeer.set(accepted);
                     refusals.remove(address.toString());
+                    otherGateways.remove(Map.entry(id, address));
                 },
-                reason -> refusals.put(address.toString(), reason));
+                reason -> refusals.put(address.toString(), reason),
+                other -> otherGateways.put(Map.entry(id, address), other));
         ManagedChannel channel = HostChannels.builder(address)
                 .sslContext(clientContext(trustManager))
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .directExecutor()
+                .intercept(interceptors)
                 .build();
         outgoing.put(channel, authenticatedPeer);
         return channel;
@@ -136,6 +143,11 @@ public final class PeerTls {
      */
     public boolean isRevoked(String address) {
         return refusals.get(address) == Reason.CERTIFICATE_REVOKED;
+    }
+
+    /** Returns the SPIFFE ID of the gateway that was last reached at the peer's address, unless that was the peer. */
+    Optional<String> reachedInsteadOf(PeerAddress peer) {
+        return Optional.ofNullable(otherGateways.get(Map.entry(peer.id(), peer.address())));
     }
 
     /**

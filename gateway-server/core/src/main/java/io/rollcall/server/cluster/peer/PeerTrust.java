@@ -158,8 +158,10 @@ public final class PeerTrust {
      *
      * @param onAccepted called with the peer each time a handshake accepts the peer's certificate
      * @param onRefused receives the reason if the peer's certificate is invalid
+     * @param onOtherGateway receives the SPIFFE ID if the certificate is valid, but belongs to another gateway
      */
-    public ChainTrustManager trustManagerFor(String id, Consumer<Peer> onAccepted, Consumer<Reason> onRefused) {
+    public ChainTrustManager trustManagerFor(
+            String id, Consumer<Peer> onAccepted, Consumer<Reason> onRefused, Consumer<String> onOtherGateway) {
         return new PeerTrustManager(chain -> {
             Peer found;
             try {
@@ -169,6 +171,7 @@ public final class PeerTrust {
                 throw e;
             }
             if (!found.id().equals(id)) {
+                onOtherGateway.accept(found.id());
                 throw new CertificateRefusedException(
                         Reason.CERTIFICATE_PROFILE,
                         "expected to reach gateway " + id + ", but the peer's certificate identifies gateway "

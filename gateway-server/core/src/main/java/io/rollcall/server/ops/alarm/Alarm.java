@@ -133,6 +133,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         PEER_UNREACHABLE,
         /**
+         * The address that another gateway advertises leads to a different gateway, or to this one. Calls to that
+         * address are refused. Correct advertise-host and advertise-ports on the other gateway.
+         */
+        PEER_ADDRESS,
+        /**
          * This gateway gave up ownership of all its namespaces because it cannot communicate with other gateways. The
          * gateway's readiness probe fails.
          */

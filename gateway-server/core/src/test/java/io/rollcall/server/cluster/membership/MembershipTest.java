@@ -101,15 +101,17 @@ class MembershipTest {
     }
 
     /**
-     * Verifies that another gateway's etcd lease is looked up by that gateway's address. The SPIFFE ID cannot be used,
-     * because with development certificates all gateways share the same SPIFFE ID.
+     * Verifies that another gateway's etcd lease is looked up by that gateway's id and address. The SPIFFE ID cannot
+     * be used, because with development certificates all gateways share the same SPIFFE ID.
      */
     @Test
-    void leasesAt_findsAPeersLeaseByAddress_butNeverTheOwnLease() throws IOException {
+    void leaseOf_findsAPeersLeaseByIdAndAddress_butNeverTheOwnLease() throws IOException {
         publish("a", Map.of(), false);
         publish("b", Map.of(), false);
-        assertThat(gateways.leasesAt(new HostPort("b", 1))).hasSize(1);
-        assertThat(gateways.leasesAt(new HostPort("a", 1))).isEmpty();
+        assertThat(gateways.leaseOf("b", new HostPort("b", 1))).isPresent();
+        assertThat(gateways.leaseOf("b", new HostPort("b", 2))).isEmpty();
+        assertThat(gateways.leaseOf("c", new HostPort("b", 1))).isEmpty();
+        assertThat(gateways.leaseOf("a", new HostPort("a", 1))).isEmpty();
     }
 
     @Test

@@ -118,7 +118,8 @@ class PeerEndpointTest {
                                         new RefusalThrottle(connection -> "", System::nanoTime, timer),
                                         RefusalListener.NOOP,
                                         ReplyBudget.UNLIMITED),
-                                gateways),
+                                gateways,
+                                new GatewayIdCheck("b")),
                         List.of(ServerInterceptors.intercept(new EchoService(), new ForwardedCallerInterceptor())))
                 .start();
     }
@@ -169,6 +170,21 @@ class PeerEndpointTest {
     void aPeerGateway_canForwardCalls() {
         ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
         assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
+    }
+
+    /** The other tests send no gateway id, like a gateway of an earlier version. */
+    @Test
+    void aCallForAnotherGateway_isRefused_althoughTheCertificateMatches() {
+        GatewayIdCheck caller = new GatewayIdCheck("a");
+        HostPort address = new HostPort("localhost", endpoint.port());
+        PeerAddress right = new PeerAddress(address, DEV, "b");
+        PeerAddress wrong = new PeerAddress(address, DEV, "c");
+        assertThat(callStatus(track(tls.connect(address, DEV, caller.callsTo(right)))))
+                .isEqualTo(Status.Code.OK);
+        assertThat(callStatus(track(tls.connect(address, DEV, caller.callsTo(wrong)))))
+                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(caller.reachedInsteadOf(right)).isEmpty();
+        assertThat(caller.reachedInsteadOf(wrong)).hasValue("gateway b");
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.rollcall.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.rollcall.https.TestTicker;
 import io.rollcall.net.HostPort;
+import io.rollcall.peer.HeartbeatOutcomes;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * connection attempt does not prove that the peer has exited, because a firewall can refuse connections too.
  */
 class PeerLinksTest implements PeerLinks.Peers {
-    private static final PeerAddress CLOSED = new PeerAddress(new HostPort("127.0.0.1", 1), "b");
+    private static final PeerAddress CLOSED = new PeerAddress(new HostPort("127.0.0.1", 1), "spiffe-id", "b");
 
     private final List<PeerAddress> broken = new CopyOnWriteArrayList<>();
     private Set<PeerAddress> running = Set.of(CLOSED);
@@ -43,6 +45,26 @@ class PeerLinksTest implements PeerLinks.Peers {
             assertThat(peers.unresponsiveFor(Duration.ofSeconds(10))).isEmpty();
         }
         assertThat(broken).isEmpty();
+    }
+
+    /** A stream that fails before any reply may have reached another gateway, through a wrongly advertised address. */
+    @Test
+    void aClosedStream_isReportedAsADisconnect_onlyIfThePeerHadReplied() {
+        try (PeerLinks peers = new PeerLinks(
+                this,
+                to -> NettyChannelBuilder.forTarget(to.address().toString())
+                        .usePlaintext()
+                        .build(),
+                new TestTicker())) {
+            NamespaceName alpha = new NamespaceName("alpha");
+            peers.link(alpha).heartbeats().onError(Status.UNAVAILABLE.asException());
+            assertThat(broken).isEmpty();
+
+            HeartbeatForwarder answered = peers.link(alpha).heartbeats();
+            answered.onNext(HeartbeatOutcomes.getDefaultInstance());
+            answered.onError(Status.UNAVAILABLE.asException());
+            assertThat(broken).containsExactly(CLOSED);
+        }
     }
 
     @Override

@@ -1,0 +1,104 @@
+package io.rollcall.server.cluster.membership;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.net.Host;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Refuses a peer address that cannot be right, judging by the addresses of the running gateways. That is the case if
+ * another gateway advertises the same address, or if the address is a loopback address and another gateway runs on
+ * another machine. The methods may block, and throw {@link IllegalArgumentException} to refuse the address.
+ */
+public final class AddressConflicts {
+    /** A gateway that is running republishes its record within this time. */
+    private static final Duration REPUBLISH_TIMEOUT = MemberPublisher.PUBLISH_INTERVAL.multipliedBy(2);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private final Membership membership;
+    private final LocalNetwork network;
+    private final Ticker ticker;
+
+    private record Conflict(Member other, String problem) {
+        IllegalArgumentException refusal() {
+            return new IllegalArgumentException("advertise-host: " + problem
+                    + "; set host, advertise-host or advertise-ports so that other gateways reach this gateway");
+        }
+    }
+
+    public AddressConflicts(Membership membership, LocalNetwork network, Ticker ticker) {
+        this.membership = membership;
+        this.network = network;
+        this.ticker = ticker;
+    }
+
+    /** Checks the address that a restart with a changed configuration would advertise (I3). */
+    public void checkReload(GatewayConfig changed) {
+        List<Conflict> conflicts = find(changed, AdvertisedHost.of(changed, network));
+        if (!conflicts.isEmpty()) {
+            throw conflicts.get(0).refusal();
+        }
+    }
+
+    /**
+     * Checks the address of a starting gateway. The record of a crashed gateway remains until its lease expires, and
+     * this gateway may be its replacement. A conflict therefore counts only once the other gateway has republished its
+     * record, for which this method waits up to ten seconds.
+     */
+    public void checkStart(GatewayConfig config, AdvertisedHost host) {
+        long start = ticker.read();
+        List<Conflict> initial = find(config, host);
+        while (!initial.isEmpty() && ticker.read() - start < REPUBLISH_TIMEOUT.toNanos()) {
+            Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
+            List<Conflict> remaining = find(config, host);
+            if (remaining.isEmpty()) {
+                return;
+            }
+            for (Conflict conflict : remaining) {
+                if (!initial.contains(conflict)) {
+                    throw conflict.refusal();
+                }
+            }
+        }
+    }
+
+    private List<Conflict> find(GatewayConfig config, AdvertisedHost host) {
+        Optional<Integer> port = config.get(Setting.PEER_PORT).map(host.ports().peer()::orElse);
+        if (port.isEmpty()) {
+            return List.of();
+        }
+        return membership.all().stream()
+                .filter(other -> !other.id().equals(membership.self()) && !other.isLeaving())
+                .flatMap(other ->
+                        problem(host.name(), port.get(), other).map(found -> new Conflict(other, found)).stream())
+                .toList();
+    }
+
+    /** @param port the advertised port, or 0 if the gateway picks a free port */
+    private Optional<String> problem(String host, int port, Member other) {
+        HostPort theirs = other.peers();
+        if (theirs == null) {
+            return Optional.empty();
+        }
+        if (theirs.host().equalsIgnoreCase(host) && theirs.port() == port) {
+            return Optional.of("the running gateway " + other.id() + " already advertises " + theirs);
+        }
+        if (Host.isLoopback(host) && isRemote(theirs.host())) {
+            return Optional.of("the gateway at " + theirs + " runs on another machine, and cannot connect to the"
+                    + " loopback address " + host);
+        }
+        return Optional.empty();
+    }
+
+    private boolean isRemote(String host) {
+        List<InetAddress> addresses = network.resolve(host);
+        return !addresses.isEmpty() && addresses.stream().allMatch(network::isRemote);
+    }
+}

@@ -1,0 +1,103 @@
+package io.rollcall.server.cluster.peer;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.registry.NamespaceRegistry;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Ensures that a call reaches the gateway that it is meant for. TLS alone cannot ensure this, because gateways may
+ * share a peer certificate. The caller sends the id of the intended gateway. Any other gateway refuses the call with
+ * {@code NOT_OWNER} before running it, and returns its own id. Earlier versions neither send nor check the id.
+ * Thread-safe.
+ */
+final class GatewayIdCheck implements ServerInterceptor {
+    private static final Metadata.Key<String> INTENDED =
+            Metadata.Key.of("rollcall-intended-gateway", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> REACHED =
+            Metadata.Key.of("rollcall-reached-gateway", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final String self;
+
+    /** Maps each peer whose address leads to another gateway to the id of that gateway. */
+    private final Map<PeerAddress, String> reached = new ConcurrentHashMap<>();
+
+    /** @param self this gateway's id */
+    GatewayIdCheck(String self) {
+        this.self = self;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        String intended = headers.get(INTENDED);
+        if (intended == null || intended.equals(self)) {
+            return next.startCall(call, headers);
+        }
+        StatusRuntimeException refusal = RefusalStatus.of(NamespaceRegistry.notOwner());
+        Metadata trailers = Objects.requireNonNull(refusal.getTrailers());
+        trailers.put(REACHED, self);
+        call.close(refusal.getStatus(), trailers);
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Returns the interceptor for all calls to a peer. */
+    ClientInterceptor callsTo(PeerAddress peer) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<R> listener, Metadata headers) {
+                        headers.put(INTENDED, peer.gateway());
+                        super.start(recordingResult(peer, listener), headers);
+                    }
+                };
+            }
+        };
+    }
+
+    private <R> ClientCall.Listener<R> recordingResult(PeerAddress peer, ClientCall.Listener<R> listener) {
+        return new SimpleForwardingClientCallListener<>(listener) {
+            @Override
+            public void onHeaders(Metadata headers) {
+                reached.remove(peer); // A refusal consists only of trailers.
+                super.onHeaders(headers);
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                Optional.ofNullable(trailers.get(REACHED)).ifPresent(other -> reached.put(peer, other));
+                super.onClose(status, trailers);
+            }
+        };
+    }
+
+    /** Describes the gateway that was last reached at the peer's address, unless that was the peer. */
+    Optional<String> reachedInsteadOf(PeerAddress peer) {
+        return Optional.ofNullable(reached.get(peer))
+                .map(other -> other.equals(self) ? "this gateway itself" : "gateway " + other);
+    }
+
+    /** Discards the results for the peers that are no longer running. */
+    void retain(Set<PeerAddress> running) {
+        reached.keySet().retainAll(running);
+    }
+}
