@@ -360,3 +360,14 @@ run_with_etcd() {
   }
   run_gateway_tool store.etcd.EtcdBackupTool "$task" "$file" ${options[@]+"${options[@]}"}
 }
+
+# install_python_client DIR: copies the Python client's sources into DIR, and installs the client there by running the
+# commands from the client's README. pip is not allowed to use the network.
+install_python_client() {
+  rm -rf "$1"
+  mkdir -p "$1/gateway-client/python" "$1/proto/src"
+  cp -R "$ROOT"/gateway-client/python/{README.md,pyproject.toml,setup.py,src} "$1/gateway-client/python"
+  cp -R "$ROOT/proto/src/main" "$1/proto/src"
+  (cd "$1" && env -u PIP_INDEX_URL -u PIP_EXTRA_INDEX_URL -u PIP_FIND_LINKS PIP_CONFIG_FILE=/dev/null PIP_NO_INDEX=1 \
+    PATH="/usr/bin:$PATH" bash -euc "$(grep -E '^(python3 -m venv|V/bin/pip) ' "$ROOT/gateway-client/python/README.md")")
+}

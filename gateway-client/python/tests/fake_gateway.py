@@ -19,6 +19,8 @@ class FakeGateway(grpc.GenericRpcHandler):
         """The reason that the next heartbeat reports for the end of its session, or None to acknowledge it."""
         self.registration_failures = []
         """The names of the status codes with which the next registrations fail, in order."""
+        self.state = {}
+        """The fields to set in every response that has them, such as revision and state_age_ms."""
         self.watch_messages = queue.SimpleQueue()
         self.requests = []
         self._refusal = None
@@ -64,7 +66,7 @@ class FakeGateway(grpc.GenericRpcHandler):
 
     def _respond(self, name, request, context):
         self._admit(request, context)
-        reply = getattr(pb, f"{name}Response")(epoch=2)
+        reply = self._stamped(getattr(pb, f"{name}Response")(epoch=2))
         if name == "RegisterNode":
             if self.registration_failures:
                 context.abort(grpc.StatusCode[self.registration_failures.pop(0)], "failed by the fake gateway")
@@ -79,5 +81,12 @@ class FakeGateway(grpc.GenericRpcHandler):
         completed = self._admit(request, context)
         # Empty the queue before sending. Otherwise, this stream could consume a message that is meant for the next one.
         queued = [self.watch_messages.get() for _ in range(self.watch_messages.qsize())]
-        yield from queued or [pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True))]
+        if not queued and request.HasField("after_revision") and self.state:
+            yield self._stamped(pb.WatchNodesResponse(resync=pb.WatchResync()))
+        yield from queued or [self._stamped(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True)))]
         completed.wait()
+
+    def _stamped(self, reply):
+        for name in self.state.keys() & set(reply.DESCRIPTOR.fields_by_name):
+            setattr(reply, name, self.state[name])
+        return reply

@@ -3,7 +3,9 @@
 import asyncio
 import contextlib
 import functools
+import itertools
 import pickle
+import re
 import socket
 import subprocess
 import tempfile
@@ -12,9 +14,11 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+import grpc
 from fake_gateway import FakeGateway
 from harness import ROOT, TIMEOUT, await_heartbeats, eventually, needs, untrusted_files
 from rollcall import ClusterWatch, Credentials, GatewayClient, GatewayError, NodeSession, SessionListener, SessionState
+from rollcall._freshness import SearchSchedule
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 from rollcall.v1 import refusal_pb2
@@ -252,6 +256,98 @@ class SharedCasesTest(unittest.TestCase):
         view = next(change.view for change in self.client(gateway.target).watch() if change.kind == "node")
         self.assertEqual(f"[{live}]", str(sorted(view.nodes)))
         self.assertEqual(f"[{every}]", str(sorted(view.all_nodes)))
+
+    @cases("read-positions")
+    def test_r1_reads_and_watches_send_the_highest_position(self, replies, position):
+        gateway = self.gateway()
+        client = self.client(gateway.target)
+        for reply in replies.split(", "):
+            gateway.state = _position(reply)
+            client.remove(8)
+        expected = _position(position) if position else {}
+        gateway.state.update(expected)
+        gateway.requests.clear()
+        for read in (client.nodes, client.leader, client.stats, lambda: next(iter(client.watch()))):
+            read()
+        self.assertEqual([pb.Position(**expected)] * 4, [request.not_before for request in gateway.requests])
+
+    @cases("ignored-positions")
+    def test_r1_read_whose_position_is_ignored_tries_other_targets_and_then_resyncs(self, revisions, result):
+        gateways = [self.gateway_in(f"{revision}@0") for revision in revisions.split(", ")]
+        client = self.client(*(gateway.target for gateway in gateways))
+        with mock.patch.dict(gateways[0].state, revision=5):
+            client.remove(8)
+        self.assertEqual(int(result), client.leader().revision.number)
+        before = sum(len(gateway.requests) for gateway in gateways)
+        client.leader()
+        self.assertEqual(before + 1, sum(len(gateway.requests) for gateway in gateways))
+
+    def gateway_in(self, state):
+        gateway = self.gateway()
+        if state == "behind":
+            _refuse(gateway, "UNAVAILABLE", "GATEWAY_BEHIND")
+        else:
+            revision, age = map(int, state.split("@"))
+            gateway.state = {"registry_id": "a", "revision": revision, "state_age_ms": age * 1000}
+        return gateway
+
+    def client_of_gateways(self, text):
+        resolved, balanced = {}, {}
+        for target in text.split(", "):
+            ports = [self.gateway_in(state).port for state in re.split(" [+~] ", target)]
+            resolved[ports[0]] = [f"127.0.0.1:{port}" for port in ports] if "+" in target else []
+            if "~" in target:
+                balanced[f"localhost:{ports[0]}"] = itertools.cycle(f"localhost:{port}" for port in ports)
+
+        def dial(address, *options, secure_channel=grpc.secure_channel):
+            return secure_channel(next(balanced[address]) if address in balanced else address, *options)
+
+        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", lambda _, port: resolved.get(port, [])))
+        self.resources.enter_context(mock.patch("grpc.secure_channel", dial))
+        return self.client(*(f"localhost:{port}" for port in resolved))
+
+    @cases("stale-gateways")
+    def test_r2_client_moves_to_the_freshest_gateway(self, operation, gateways, age):
+        client = self.client_of_gateways(gateways)
+        if operation == "watch":
+            watch = client.watch()
+            threading.Thread(target=list, args=(watch,), daemon=True).start()
+            eventually(lambda: watch.view and int(age) <= watch.view.age < int(age) + 50, "a view of that age")
+            return
+        if operation == "retry":
+            self.assertRaisesRegex(GatewayError, "GATEWAY_BEHIND", client.leader)
+        reads = (client.leader, client.nodes, client.stats, client.health)
+        self.assertEqual([int(age)] * 4, [read().age for read in reads])
+
+    @cases("stale-everywhere")
+    def test_r2_client_with_only_stale_targets_searches_rarely_and_finds_a_recovery(self, duration, minimum, maximum):
+        first, second = self.gateway_in("1@60"), self.gateway_in("1@58")
+        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", return_value=[]))
+        self.resources.enter_context(mock.patch("random.uniform", return_value=1))
+        client, clock = self.client(first.target, second.target), mock.Mock(return_value=0)
+        client._reads._schedule = SearchSchedule(clock)
+        for clock.return_value in range(int(duration)):
+            self.assertEqual(60, client.leader().age)
+        self.assertEqual(int(duration), len(first.requests))
+        self.assertIn(len(second.requests), range(int(minimum), int(maximum) + 1))
+        second.state["state_age_ms"] = 0
+        clock.return_value += 36
+        self.assertEqual(0, client.leader().age)
+
+    def test_r2_client_does_not_fail_back_to_a_stale_gateway(self):
+        first, second = self.gateway_in("1@60"), self.gateway_in("1@0")
+        client = self.client(first.target, second.target)
+        client.leader()
+        client._connections._failback_timer.cancel()
+        client._connections._try_failback()
+        first.requests.clear()
+        client.remove(8)
+        self.assertEqual([], first.requests)
+
+
+def _position(text):
+    registry_id, branch, revision = text.split("/")
+    return {"registry_id": registry_id, "branch": int(branch), "revision": int(revision)}
 
 
 def _register_without_thread(client):

@@ -16,7 +16,7 @@ For nodes that were written against the legacy client, see :mod:`rollcall.legacy
 
 from ._credentials import Credentials
 from ._errors import CredentialsError, GatewayError
-from ._model import Health, Leadership, LeaderReport, Node, Registration, Revision, Stats
+from ._model import Health, Leadership, LeaderReport, Node, NodeList, Registration, Revision, Stats
 from ._session import NodeSession, SessionListener, SessionState
 from ._watch import Change, ClusterView, ClusterWatch
 from .client import GatewayClient
@@ -33,6 +33,7 @@ __all__ = [
     "LeaderReport",
     "Leadership",
     "Node",
+    "NodeList",
     "NodeSession",
     "Registration",
     "Revision",

@@ -12,6 +12,7 @@ import grpc
 from ._connections import Connection, Connections, address
 from ._diagnosis import diagnose
 from ._errors import GatewayError
+from ._freshness import GatewayState, ReadPosition, accepts_position
 from ._hosts import Endpoint
 from ._model import Revision
 from .v1 import gateway_pb2 as pb
@@ -21,7 +22,7 @@ _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
 # An address's share is at least a third of the remaining time, however many addresses there are.
-_MAX_SHARES = 3
+MAX_SHARES = 3
 
 
 class Method:
@@ -46,7 +47,7 @@ WATCH_NODES = Method("WatchNodes", pb.WatchNodesResponse)
 RESET_BOOTSTRAP = Method("ResetBootstrap", pb.ResetBootstrapResponse)
 
 
-class _Attempts:
+class Attempts:
     """The attempts of one unary call, each at a different address."""
 
     def __init__(self, method: Method, request: Any) -> None:
@@ -82,8 +83,8 @@ class Calls:
     def __init__(self, connections: Connections, timeout: float) -> None:
         self.connections = connections
         self.timeout = timeout
+        self.position = ReadPosition()
         self._lock = threading.Lock()
-        self._registry_id = ""
         self._observers: List[Callable[[Revision], None]] = []
         connections.set_health_check(self._is_healthy)
 
@@ -105,13 +106,16 @@ class Calls:
         Tries each address until one responds, so the request must be safe to repeat. An attempt that exceeds its share
         of the deadline keeps running beside the next attempt, because its gateway may only be slow.
         """
-        deadline = time.monotonic() + (self.timeout if timeout is None else timeout)
+        return self.exchange(method, request, time.monotonic() + (self.timeout if timeout is None else timeout))[1]
+
+    def exchange(self, method: Method, request: Any, deadline: float) -> Tuple[Connection, Any]:
+        """Like :meth:`call`, but takes a ``time.monotonic`` deadline and also returns the connection that responded."""
         tried: Set[Endpoint] = set()
         failures: List[GatewayError] = []
         discounted: List[GatewayError] = []  # The failures on connections that the client itself had closed.
         current: Optional[Connection] = None  # The latest attempt's connection, until it fails or exceeds its share.
         share_end = deadline
-        with contextlib.closing(_Attempts(method, request)) as attempts:
+        with contextlib.closing(Attempts(method, request)) as attempts:
             while True:
                 if current is None:
                     is_first = not (attempts.in_flight or failures or discounted)
@@ -133,12 +137,12 @@ class Calls:
                 error = future.exception()
                 if error is None:
                     self.record_reply(connection, future.result())
-                    return future.result()
+                    return connection, future.result()
                 if connection is current:
                     current = None
                     if connection.is_retired:
                         tried.discard(connection.endpoint)
-                    failure = self.record_failure(connection, error)
+                    failure = self.record_failure(connection, error, is_read=accepts_position(request))
                 else:  # This attempt was recorded when it exceeded its share.
                     failure = _explain(connection, error)
                 failure.__cause__ = error
@@ -148,17 +152,17 @@ class Calls:
 
     def share(self, deadline: float, connection: Connection, tried: Set[Endpoint]) -> float:
         """Returns the seconds to wait before trying the next address. ``deadline`` is a ``time.monotonic`` value."""
-        untried = self.connections.count_untried(connection, tried, (deadline - time.monotonic()) / _MAX_SHARES)
-        return max(0.001, (deadline - time.monotonic()) / min(untried, _MAX_SHARES))
+        untried = self.connections.count_untried(connection, tried, (deadline - time.monotonic()) / MAX_SHARES)
+        return max(0.001, (deadline - time.monotonic()) / min(untried, MAX_SHARES))
 
     def _is_healthy(self, connection: Connection) -> bool:
         connection.begin_call()
         try:
             with connection:
-                _unary(connection, HEALTH_CHECK)(pb.HealthCheckRequest(), timeout=_HEALTH_CHECK_TIMEOUT)
+                reply = _unary(connection, HEALTH_CHECK)(pb.HealthCheckRequest(), timeout=_HEALTH_CHECK_TIMEOUT)
         except (grpc.RpcError, ValueError):
             return False
-        return True
+        return GatewayState.of(reply).is_current
 
     def keep_alive(self, connection: Connection, requests: Iterator[pb.HeartbeatRequest]) -> Any:
         """Opens a heartbeat stream; see :class:`~rollcall._heartbeats.HeartbeatStream`."""
@@ -179,27 +183,31 @@ class Calls:
         connection.has_responded = True
         connection.missed_deadlines = 0
         revision = Revision.of(reply)
+        previous = self.position.advance(revision)
         with self._lock:
-            previous, self._registry_id = self._registry_id, revision.registry_id
             observers = list(self._observers)
-        if previous and revision.registry_id and previous != revision.registry_id:
+        if previous and previous.registry_id and revision.registry_id not in ("", previous.registry_id):
             _log.warning(
                 "Gateway %s serves registry %s, but earlier responses came from registry %s. Either the registry was"
                 " replaced, or the configured targets do not all serve the same registry",
                 connection.target,
                 revision.registry_id,
-                previous,
+                previous.registry_id,
             )
         for observer in observers:
             observer(revision)
 
-    def record_failure(self, connection: Connection, error: grpc.RpcError) -> GatewayError:
+    def record_failure(self, connection: Connection, error: grpc.RpcError, is_read: bool = False) -> GatewayError:
         """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause."""
         failure = _explain(connection, error)
         if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
             return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
         if failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)
+        elif failure.reason == "GATEWAY_BEHIND" or (is_read and failure.reason == "NOT_OWNER"):
+            # The gateway's state is too old. Close the connection, because a load balancer or a host name with several
+            # addresses may lead to another gateway.
+            self.connections.fail_over_from(connection, is_dead=True, try_each_address=True)
         elif failure.code == "UNAVAILABLE":
             is_transport_failure = failure.reason is None
             self.connections.fail_over_from(connection, is_dead=is_transport_failure)
@@ -215,7 +223,7 @@ class Calls:
         """
         connection.missed_deadlines += 1
         is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES
-        self.connections.fail_over_from(connection, is_dead, has_timed_out=True)
+        self.connections.fail_over_from(connection, is_dead, try_each_address=True)
 
     def _with_diagnosis(self, connection: Connection, failure: GatewayError) -> GatewayError:
         host, port = address(connection.endpoint.address)

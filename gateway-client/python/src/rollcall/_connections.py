@@ -154,7 +154,7 @@ class Connections:
         self._open: Dict[Endpoint, Connection] = {}
         self._preferred = 0
         # The IP addresses of the preferred host name that have not failed yet. The last one is in use, because gRPC has
-        # most likely been waiting for the first. The list is empty unless a call to the host name has timed out.
+        # most likely been waiting for the first. The list is empty unless the client has left gRPC's choice.
         self._alternatives: List[Endpoint] = []
         self._reported_stamp: Optional[object] = None
         self._failback_timer: Optional[threading.Timer] = None
@@ -281,10 +281,10 @@ class Connections:
             options,
         )
 
-    def fail_over_from(self, connection: Connection, is_dead: bool, has_timed_out: bool = False) -> None:
+    def fail_over_from(self, connection: Connection, is_dead: bool, try_each_address: bool = False) -> None:
         """Switches to the next address, unless another caller has already failed over from this connection.
 
-        After a timeout at a host name with several IP addresses, those addresses come before the next target.
+        If ``try_each_address`` is true, the IP addresses of a host name with several come before the next target.
 
         If ``is_dead`` is true, the connection is also discarded, so that the next call to its address opens a new
         channel. Reusing the channel would be slow, because grpcio 1.51 takes many seconds to reconnect, whatever the
@@ -296,7 +296,7 @@ class Connections:
                 if failed.is_resolved:
                     self._alternatives.pop()
                     is_dead = True  # The address may have left the DNS record, in which case it is never used again.
-                elif has_timed_out:
+                elif try_each_address:
                     self._alternatives = self._hosts[failed.target].alternatives()
                 if not self._alternatives:
                     self._preferred = (self._preferred + 1) % len(self._targets)
@@ -307,6 +307,39 @@ class Connections:
                 del self._open[failed]
         if is_dead:
             connection.retire()
+
+    def dial_alternatives_to(self, connection: Connection) -> List[Connection]:
+        """Creates a connection to each other address. The caller must retire each or pass it to :meth:`switch_to`.
+
+        If there is no other address, the new connection leads to the same address, which may be a load balancer.
+        """
+        with self._lock:
+            if self._open.get(connection.endpoint) is not connection:
+                return []
+            endpoints: List[Endpoint] = []
+            for target, host in self._hosts.items():
+                endpoints += host.alternatives() or [Endpoint(target, target)]
+                host.refresh()
+            others = [endpoint for endpoint in endpoints if endpoint != connection.endpoint] or endpoints
+            return [Connection(endpoint, self._new_channel(endpoint), self._token) for endpoint in others]
+
+    def switch_to(self, connection: Connection, previous: Connection) -> bool:
+        """Makes a new connection the preferred one, and retires all others so that their streams reopen there.
+
+        Does nothing and returns False if ``previous`` was discarded, for example because the credentials changed or the
+        client was closed.
+        """
+        endpoint = connection.endpoint
+        with self._lock:
+            if self._open.get(previous.endpoint) is not previous:
+                return False
+            replaced, self._open = list(self._open.values()), {endpoint: connection}
+            self._preferred = self._targets.index(endpoint.target)
+            self._alternatives = [endpoint] if endpoint.is_resolved else []
+            self._schedule_failback()
+        for old in replaced:
+            old.retire()
+        return True
 
     def _schedule_failback(self) -> None:
         if self._failback_timer is None and self._preferred != 0 and not self._is_closed:

@@ -2,9 +2,17 @@
 
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Any, List, Mapping, Optional, Tuple
+from typing import Any, Iterable, List, Mapping, Optional, Tuple
 
 from .v1 import gateway_pb2 as pb
+
+# Limits a reported age to ten years, so that an extreme value cannot cause an overflow.
+_MAX_AGE_SECONDS = 3650 * 86_400.0
+
+
+def age_of(reply: Any) -> float:
+    """Returns the age of the gateway's state in seconds, from a reply to a read or a watch message."""
+    return max(0.0, min(_MAX_AGE_SECONDS, float(reply.state_age_ms) / 1000))
 
 
 @dataclass(frozen=True)
@@ -70,14 +78,34 @@ class Node:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
 
+class NodeList(List[Node]):
+    """A list of the namespace's nodes at one ``revision``.
+
+    ``age`` is 0 if the gateway's state is current, or else the seconds since the gateway lost contact with etcd.
+    """
+
+    def __init__(self, nodes: Iterable[Node], revision: Revision, age: float) -> None:
+        super().__init__(nodes)
+        self.revision = revision
+        self.age = age
+
+    @classmethod
+    def of(cls, reply: pb.GetNodesResponse) -> "NodeList":
+        return cls(Node.list_of(reply.nodes), Revision.of(reply), age_of(reply))
+
+
 @dataclass(frozen=True)
 class Leadership:
-    """The leader that the namespace's nodes have reported to the gateway. ``term`` is 0 if no term is recorded."""
+    """The leader that the namespace's nodes have reported to the gateway.
+
+    ``term`` is 0 if no term is recorded. ``age`` is as in :class:`NodeList`.
+    """
 
     leader: Optional[Node]
     term: int
     conflict: Optional[str]
     revision: Revision
+    age: float
 
     @classmethod
     def of(cls, reply: pb.GetLeaderResponse) -> "Leadership":
@@ -86,6 +114,7 @@ class Leadership:
             reply.term,
             conflict_text(reply.conflict) if reply.HasField("conflict") else None,
             Revision.of(reply),
+            age_of(reply),
         )
 
 
@@ -111,7 +140,11 @@ class LeaderReport:
 
 @dataclass(frozen=True)
 class Stats:
-    """Namespace statistics. ``leader_id`` is 0 if there is no leader. ``uptime`` is the gateway uptime in seconds."""
+    """Namespace statistics.
+
+    ``leader_id`` is 0 if there is no leader. ``uptime`` is the gateway uptime in seconds.
+    ``age`` is as in :class:`NodeList`.
+    """
 
     total_nodes: int
     active_nodes: int
@@ -122,6 +155,7 @@ class Stats:
     bootstrap_initiated: bool
     uptime: float
     revision: Revision
+    age: float
 
     @classmethod
     def of(cls, reply: pb.GetStatsResponse) -> "Stats":
@@ -135,17 +169,19 @@ class Stats:
             reply.bootstrap_initiated,
             reply.uptime,
             Revision.of(reply),
+            age_of(reply),
         )
 
 
 @dataclass(frozen=True)
 class Health:
-    """The result of a health check. ``timestamp`` is the time on the gateway's clock."""
+    """The result of a health check. ``timestamp`` is the gateway's time. ``age`` is as in :class:`NodeList`."""
 
     status: str
     timestamp: datetime
     version: str
     revision: Revision
+    age: float
 
     @classmethod
     def of(cls, reply: pb.HealthCheckResponse) -> "Health":
@@ -154,6 +190,7 @@ class Health:
             datetime.fromtimestamp(reply.timestamp, timezone.utc),
             reply.version,
             Revision.of(reply),
+            age_of(reply),
         )
 
 

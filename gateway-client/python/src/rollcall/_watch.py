@@ -6,7 +6,7 @@ import logging
 import threading
 import time
 from dataclasses import dataclass, replace
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
 
 import grpc
@@ -15,7 +15,9 @@ from ._backoff import Failure, needs_intervention, retry_delay
 from ._calls import Calls
 from ._connections import Connection
 from ._errors import CredentialsError, GatewayError
-from ._model import Node, Revision, conflict_text
+from ._freshness import GatewayState, set_not_before
+from ._model import Node, Revision, age_of, conflict_text
+from ._reads import Reads
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -29,8 +31,8 @@ class ClusterView:
     ``nodes`` holds the live nodes. ``all_nodes`` also holds failed nodes that the gateway has not removed yet.
 
     ``leader_id`` and ``bootstrap_node_id`` are 0 if there is no such node. ``is_bootstrapped`` is true once the choice
-    of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which the gateway
-    last confirmed that this state is current.
+    of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which this state
+    was last known to be current.
     """
 
     all_nodes: Mapping[int, Node]
@@ -53,9 +55,9 @@ class ClusterView:
 
     @property
     def age(self) -> float:
-        """The time in seconds since the gateway last confirmed that this view is current.
+        """The time in seconds since this view was last known to be current.
 
-        An age of more than 30 seconds suggests that the gateway is unreachable.
+        An age of more than 30 seconds suggests that the gateway is unreachable or has lost contact with etcd.
         """
         return (datetime.now(timezone.utc) - self.confirmed_at).total_seconds()
 
@@ -87,8 +89,9 @@ class ClusterWatch:
     which stops the iteration.
     """
 
-    def __init__(self, calls: Calls, on_close: Callable[["ClusterWatch"], None]) -> None:
+    def __init__(self, calls: Calls, reads: Reads, on_close: Callable[["ClusterWatch"], None]) -> None:
         self._calls = calls
+        self._reads = reads
         self._on_close = on_close
         self._view: Optional[ClusterView] = None
         self._lock = threading.Lock()
@@ -170,6 +173,7 @@ class ClusterWatch:
             request.after_revision = previous_view.revision.number
             request.registry_id = previous_view.revision.registry_id
             request.branch = previous_view.revision.branch
+        set_not_before(request, self._calls.position.highest)
         builder = _ViewBuilder(previous_view)
         with self._calls.connections.preferred() as connection:
             # Leave an unresponsive address quickly at first. During an outage, wait for the whole timeout, so that the
@@ -192,10 +196,14 @@ class ClusterWatch:
                     yield from changes
                     if not changes:
                         yield None
+                    deadline = time.monotonic() + self._calls.timeout
+                    if self._reads.leave_if_stale(connection, GatewayState.of(message), deadline):
+                        reason = f"gateway {connection.target}: the state is stale; switching to another gateway"
+                        raise GatewayError(reason, "UNAVAILABLE")
             except grpc.RpcError as e:
                 if self._closed.is_set():
                     return
-                raise self._calls.record_failure(connection, e) from e
+                raise self._calls.record_failure(connection, e, is_read=True) from e
             finally:
                 if not self._calls.connections.is_inherited:
                     stream.cancel()
@@ -241,6 +249,7 @@ class _ViewBuilder:
 
     def apply(self, message: pb.WatchNodesResponse) -> List[Change]:
         revision = Revision.of(message)
+        confirmed_at = datetime.now(timezone.utc) - timedelta(seconds=age_of(message))
         event = message.WhichOneof("event")
         if event == "resync":
             _log.info("The gateway is sending a new snapshot: %s", message.resync.reason)
@@ -248,15 +257,15 @@ class _ViewBuilder:
             self._parts, self._parts_revision = {}, None
             return []
         if event == "snapshot":
-            return self._apply_snapshot_part(message.snapshot, revision)
+            return self._apply_snapshot_part(message.snapshot, revision, confirmed_at)
         if event == "changes":
-            return self._apply_changes(message.changes.changes, revision)
+            return self._apply_changes(message.changes.changes, revision, confirmed_at)
         if event == "progress":
-            self._apply_progress(revision)
+            self._apply_progress(revision, confirmed_at)
             return []
         raise _GapError("received an unknown kind of message")
 
-    def _apply_snapshot_part(self, part: pb.WatchSnapshot, revision: Revision) -> List[Change]:
+    def _apply_snapshot_part(self, part: pb.WatchSnapshot, revision: Revision, confirmed_at: datetime) -> List[Change]:
         if not self._awaits_snapshot:
             raise _GapError("received an unexpected snapshot with no resync message before it")
         if self._parts_revision not in (None, revision):
@@ -274,21 +283,20 @@ class _ViewBuilder:
             part.bootstrap.bootstrap_node_id,
             part.bootstrap.confirmed,
             revision,
-            datetime.now(timezone.utc),
+            confirmed_at,
         )
         self._parts, self._parts_revision = {}, None
         return [Change("snapshot", self.view)]
 
-    def _apply_changes(self, messages: Any, revision: Revision) -> List[Change]:
+    def _apply_changes(self, messages: Any, revision: Revision, confirmed_at: datetime) -> List[Change]:
         view = self._require_view()
         last = view.revision.number
         changes: List[Change] = []
-        now = datetime.now(timezone.utc)
         for message in messages:
             last += 1
             if message.revision != last:
                 raise _GapError(f"received a change at revision {message.revision} (expected: {last})")
-            view, change = _apply_change(view, message, replace(revision, number=last), now)
+            view, change = _apply_change(view, message, replace(revision, number=last), confirmed_at)
             changes.append(change)
         if not changes or revision.number != last or revision.registry_id != self._require_view().revision.registry_id:
             raise _GapError(
@@ -298,7 +306,7 @@ class _ViewBuilder:
         self.view = view
         return changes
 
-    def _apply_progress(self, revision: Revision) -> None:
+    def _apply_progress(self, revision: Revision, confirmed_at: datetime) -> None:
         current = self._require_view().revision
         is_same_branch = revision.branch == current.branch or 0 in (revision.branch, current.branch)
         if revision.number != current.number or revision.registry_id != current.registry_id or not is_same_branch:
@@ -306,7 +314,7 @@ class _ViewBuilder:
                 f"the gateway reports that the watch has reached revision {revision},"
                 f" but this client is at revision {current}"
             )
-        self.view = replace(self._require_view(), confirmed_at=datetime.now(timezone.utc))
+        self.view = replace(self._require_view(), confirmed_at=confirmed_at)
 
     def _require_view(self) -> ClusterView:
         if self.view is None or self._awaits_snapshot:
@@ -315,10 +323,10 @@ class _ViewBuilder:
 
 
 def _apply_change(
-    view: ClusterView, message: pb.WatchChange, revision: Revision, now: datetime
+    view: ClusterView, message: pb.WatchChange, revision: Revision, confirmed_at: datetime
 ) -> Tuple[ClusterView, Change]:
     kind = message.WhichOneof("change")
-    view = replace(view, revision=revision, confirmed_at=now)
+    view = replace(view, revision=revision, confirmed_at=confirmed_at)
     if kind == "node":
         node = Node.of(message.node)
         view = replace(view, all_nodes={**view.all_nodes, node.id: node})

@@ -16,7 +16,8 @@ from ._calls import (
 from ._connections import Connections, canonical
 from ._credentials import Credentials
 from ._description import NodeDescription
-from ._model import Health, Leadership, Node, Revision, Stats
+from ._model import Health, Leadership, NodeList, Revision, Stats
+from ._reads import Reads
 from ._session import NodeSession, SessionListener
 from ._watch import ClusterWatch
 from .v1 import gateway_pb2 as pb
@@ -39,6 +40,10 @@ class GatewayClient:
     certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline of each
     call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that time, the
     next address is tried too.
+
+    A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has lost
+    contact with etcd, the client moves to a gateway with fresher state. If there is none, results report their ``age``
+    (R2).
 
     This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
     or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.
@@ -63,6 +68,7 @@ class GatewayClient:
         files = credentials if isinstance(credentials, Credentials) else Credentials.from_directory(credentials)
         self._connections = Connections(addresses, files, server_name)
         self._calls = Calls(self._connections, timeout)
+        self._reads = Reads(self._calls)
         self._lock = threading.Lock()
         self._open: List[Any] = []
         self._is_closed = False
@@ -122,26 +128,26 @@ class GatewayClient:
     def watch(self) -> ClusterWatch:
         """Returns an iterator over the namespace's changes; see :class:`ClusterWatch`."""
         self._connections.require_own_process()
-        watch = ClusterWatch(self._calls, self._forget)
+        watch = ClusterWatch(self._calls, self._reads, self._forget)
         with self._lock:
             self._open.append(watch)
         return watch
 
-    def nodes(self) -> List[Node]:
+    def nodes(self) -> NodeList:
         """Returns the namespace's nodes, including the caller, ordered by id. Omits nodes whose lease has expired."""
-        return Node.list_of(self._calls.call(GET_NODES, pb.GetNodesRequest()).nodes)
+        return NodeList.of(self._reads.read(GET_NODES, pb.GetNodesRequest()))
 
     def leader(self) -> Leadership:
         """Returns the leader that the namespace's nodes have reported to the gateway."""
-        return Leadership.of(self._calls.call(GET_LEADER, pb.GetLeaderRequest()))
+        return Leadership.of(self._reads.read(GET_LEADER, pb.GetLeaderRequest()))
 
     def stats(self) -> Stats:
         """Returns the statistics of the namespace."""
-        return Stats.of(self._calls.call(GET_STATS, pb.GetStatsRequest()))
+        return Stats.of(self._reads.read(GET_STATS, pb.GetStatsRequest()))
 
     def health(self) -> Health:
         """Returns the gateway's health. This call needs only the client certificate, so the token is not sent."""
-        return Health.of(self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest()))
+        return Health.of(self._reads.read(HEALTH_CHECK, pb.HealthCheckRequest()))
 
     def remove(self, node_id: int) -> bool:
         """Removes a node, regardless of which process registered it, and returns whether the node was registered.

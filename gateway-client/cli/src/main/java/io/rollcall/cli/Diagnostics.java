@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,7 @@ final class Diagnostics implements AutoCloseable {
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
 
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
+    private static final String RESTORE_ETCD = "restore this gateway's connection to etcd";
 
     private final HostPort target;
     private final NodeCredentials files;
@@ -87,7 +89,14 @@ final class Diagnostics implements AutoCloseable {
 
     List<Step> steps(boolean shouldRegister) {
         List<Step> steps = new ArrayList<>(List.of(
-                this::files, this::certificate, this::token, this::dns, this::connection, this::tls, this::permission));
+                this::files,
+                this::certificate,
+                this::token,
+                this::dns,
+                this::connection,
+                this::tls,
+                this::state,
+                this::permission));
         if (shouldRegister) {
             steps.add(this::registration);
         }
@@ -191,7 +200,7 @@ final class Diagnostics implements AutoCloseable {
         try {
             health = client.health();
         } catch (GatewayException e) {
-            return Finding.failure("TLS", String.valueOf(e.getMessage()));
+            return failedCall("TLS", e);
         }
         Duration roundTrip = Duration.between(before, Instant.now());
         Duration skew = Duration.between(before.plus(roundTrip.dividedBy(2)), health.time())
@@ -216,8 +225,30 @@ final class Diagnostics implements AutoCloseable {
                                     ? "there is no leader"
                                     : "node " + stats.leaderId() + " is the leader"));
         } catch (GatewayException e) {
-            return Finding.failure("permission", String.valueOf(e.getMessage()));
+            return failedCall("permission", e);
         }
+    }
+
+    /** Checks whether the gateway's state is current (R2). */
+    Finding state() {
+        try {
+            Duration age = client.health().age();
+            return age.isZero()
+                    ? Finding.ok("state", "the gateway's state is current")
+                    : Finding.warning("state", Formats.staleness(age) + "; " + RESTORE_ETCD);
+        } catch (GatewayException e) {
+            return failedCall("state", e);
+        }
+    }
+
+    /** A gateway that is behind refuses every call, so that refusal is reported as a failure of the state check. */
+    private static Finding failedCall(String step, GatewayException failure) {
+        return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))
+                ? Finding.failure(
+                        "state",
+                        "the gateway refuses calls because it has lost contact with etcd and another gateway has newer"
+                                + " state; use another gateway, and " + RESTORE_ETCD)
+                : Finding.failure(step, String.valueOf(failure.getMessage()));
     }
 
     private Finding registration() {

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Diagnoses why a node cannot connect.",
-            "Checks the credential files, expiry dates, DNS, connectivity, TLS, clock skew and permissions."
-                    + " Exits with 6 if a check fails, but not for a warning."
+            "Checks the credential files, expiry dates, DNS, connectivity, TLS, clock skew, stale state and"
+                    + " permissions. Exits with 6 if a check fails, but not for a warning."
         })
 final class DoctorCommand implements Callable<Integer> {
     @Mixin

@@ -46,6 +46,7 @@ final class Formats {
         json.put("term", leadership.term());
         json.put("conflict", leadership.conflict().map(Formats::conflict).orElse(null));
         json.putAll(revision(leadership.revision()));
+        json.putAll(age(leadership.age()));
         return json;
     }
 
@@ -69,6 +70,14 @@ final class Formats {
         json.put("epoch", revision.epoch());
         json.put("registry_id", revision.registryId());
         return json;
+    }
+
+    static Map<String, Object> age(Duration age) {
+        return Map.of("state_age_ms", age.toMillis());
+    }
+
+    static String staleness(Duration age) {
+        return "the gateway has lost contact with etcd, and its state is " + duration(age) + " old";
     }
 
     /** Formats the time elapsed since {@code then} in the largest whole unit, such as "3 min ago". */

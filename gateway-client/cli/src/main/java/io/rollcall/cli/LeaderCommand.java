@@ -21,6 +21,7 @@ final class LeaderCommand implements Callable<Integer> {
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
             Leadership leadership = client.leader();
+            output.warnIfStale(leadership.age());
             output.print(Formats.leadership(leadership), text(leadership));
             if (!output.isJson()) {
                 leadership.conflict().ifPresent(conflict -> output.line("conflict: " + Formats.conflict(conflict)));

@@ -3,7 +3,10 @@ package io.rollcall.cli;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
+import io.rollcall.client.NodeList;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,22 +52,26 @@ final class NodesCommand implements Callable<Integer> {
         }
         NodeFormat nodeFormat = template == null ? null : new NodeFormat(template);
         try (GatewayClient client = gateway.open()) {
-            List<Node> nodes = client.nodes().nodes().stream()
+            NodeList list = client.nodes();
+            List<Node> nodes = list.nodes().stream()
                     .filter(node -> node.capabilities().containsAll(capabilities))
                     .toList();
             if (nodeFormat == null) {
-                print(nodes, client.leader());
+                Leadership leadership = client.leader();
+                print(nodes, leadership, Collections.max(List.of(list.age(), leadership.age())));
             } else {
+                output.warnIfStale(list.age());
                 nodes.forEach(node -> nodeFormat.line(node).ifPresent(output::formatted));
             }
         }
         return ExitCode.OK;
     }
 
-    private void print(List<Node> nodes, Leadership leadership) {
+    private void print(List<Node> nodes, Leadership leadership, Duration age) {
+        output.warnIfStale(age);
         int leader = leadership.leader().map(Node::id).orElse(0);
         if (output.isJson()) {
-            nodes.forEach(node -> output.json(json(node, leader)));
+            nodes.forEach(node -> output.json(json(node, leader, age)));
         } else {
             Instant now = Instant.now();
             output.table(
@@ -72,9 +79,10 @@ final class NodesCommand implements Callable<Integer> {
         }
     }
 
-    private static Map<String, Object> json(Node node, int leader) {
+    private static Map<String, Object> json(Node node, int leader, Duration age) {
         Map<String, Object> json = new LinkedHashMap<>(Formats.node(node));
         json.put("is_leader", node.id() == leader);
+        json.putAll(Formats.age(age));
         return json;
     }
 

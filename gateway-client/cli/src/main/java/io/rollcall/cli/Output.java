@@ -2,7 +2,9 @@ package io.rollcall.cli;
 
 import io.rollcall.text.Printable;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,6 +66,19 @@ final class Output {
         } else {
             line(text);
         }
+    }
+
+    /** Prints a warning to standard error unless the age of the gateway's state is zero. */
+    void warnIfStale(Duration age) {
+        if (age.isZero()) {
+            return;
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("warning", Formats.staleness(age));
+        json.putAll(Formats.age(age));
+        PrintWriter err = command.commandLine().getErr();
+        err.println(isJson ? Json.line(json) : "rollcall: warning: " + Formats.staleness(age));
+        err.flush();
     }
 
     /** Prints a table with a header row. */

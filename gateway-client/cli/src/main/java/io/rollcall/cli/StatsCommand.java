@@ -21,6 +21,7 @@ final class StatsCommand implements Callable<Integer> {
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
             Stats stats = client.stats();
+            output.warnIfStale(stats.age());
             if (output.isJson()) {
                 output.json(json(client.namespace(), stats));
             } else {
@@ -42,6 +43,7 @@ final class StatsCommand implements Callable<Integer> {
         json.put("bootstrapped", stats.bootstrapped());
         json.put("uptime_seconds", stats.uptime().toSeconds());
         json.putAll(Formats.revision(stats.revision()));
+        json.putAll(Formats.age(stats.age()));
         return json;
     }
 

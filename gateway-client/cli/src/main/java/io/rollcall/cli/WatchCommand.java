@@ -7,6 +7,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.WatchListener;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -119,6 +120,14 @@ final class WatchCommand implements Callable<Integer> {
             json.put("leader", leader);
             json.put("term", term);
             print(json, leaderText(leader, term));
+        }
+
+        @Override
+        public void stalenessChanged(Duration age) {
+            output.warnIfStale(age);
+            Map<String, Object> json = event(age.isZero() ? "current" : "stale");
+            json.putAll(Formats.age(age));
+            print(json, age.isZero() ? "the state is current again" : "the state is stale");
         }
 
         @Override

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code doctor --register} against a gateway that serves every method except the watch. */
+/** Tests the checks of {@code doctor} against a fake gateway. */
 class DiagnosticsTest {
     @Test
     void aSnapshotThatTimesOut_failsTheCheck() {
@@ -36,6 +36,26 @@ class DiagnosticsTest {
 
         assertThat(finding.isOk()).isFalse();
         assertThat(finding.message()).contains("RESOURCE_EXHAUSTED");
+    }
+
+    @Test
+    void r2_aStaleGatewayIsAWarning_andAGatewayThatIsBehindFailsTheCheck() {
+        NodeCredentials unused = NodeCredentials.fromDirectory(Path.of("unused"));
+        try (FakeGateway gateway = FakeGateway.start();
+                Diagnostics diagnostics =
+                        new Diagnostics(gateway.target(), unused, Duration.ofMinutes(1), gateway.client(7))) {
+            assertThat(diagnostics.state()).isEqualTo(Finding.ok("state", "the gateway's state is current"));
+
+            gateway.stateAge(Duration.ofSeconds(42));
+            Finding stale = diagnostics.state();
+            assertThat(stale.isWarning()).isTrue();
+            assertThat(stale.message()).contains("42 s old");
+
+            gateway.refuse(Status.Code.UNAVAILABLE, "GATEWAY_BEHIND");
+            Finding behind = diagnostics.state();
+            assertThat(behind.isOk()).isFalse();
+            assertThat(behind.message()).contains("another gateway has newer state");
+        }
     }
 
     private static Finding checkRegistration(Duration timeout, Consumer<ServerCall<?, ?>> onWatch) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class FormatsTest {
     @Test
     void suspectedNodes_areNotCountedAsActive() {
-        Stats stats = new Stats(9, 5, 2, 4, 0, 0, true, Duration.ZERO, new Revision("registry", 0, 1, 1));
+        Stats stats =
+                new Stats(9, 5, 2, 4, 0, 0, true, Duration.ZERO, new Revision("registry", 0, 1, 1), Duration.ZERO);
 
         assertThat(Formats.nodeCounts(stats)).isEqualTo("3 active, 2 suspected, 4 failed");
         assertThat(StatsCommand.json("alpha", stats)).containsEntry("active", 3);

@@ -10,6 +10,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +96,11 @@ final class Attempts<Q, R> implements AutoCloseable {
         return inFlight.isEmpty();
     }
 
+    /** Waits for any attempt to complete, which happens at its deadline at the latest, and removes it. */
+    Attempt<R> awaitNext() {
+        return Objects.requireNonNull(awaitNext(null));
+    }
+
     /**
      * Waits for any attempt to complete, and removes it. Returns null if {@code limit} expires first.
      *
@@ -128,7 +134,7 @@ final class Attempts<Q, R> implements AutoCloseable {
     public void close() {
         inFlight.forEach(attempt -> attempt.call.cancel("another attempt has completed the call", null));
         while (!inFlight.isEmpty()) {
-            awaitNext(null);
+            awaitNext();
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds one gRPC channel for each configured gateway address. Calls use the preferred address until it fails, at which
  * point the next address becomes preferred. About five minutes after such a failover, the pool probes the first
- * (primary) address. If the primary responds, the pool switches back to it.
+ * (primary) address. If the primary responds with current state, the pool switches back to it.
  *
  * <p>If a call to a host name with several IP addresses times out, the pool tries those addresses individually before
  * it moves to the next configured address. See {@link HostAddresses}.
@@ -45,13 +45,14 @@ final class ChannelPool implements AutoCloseable {
     private final Supplier<List<String>> stamps;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
+    private final GatewaySearch search;
     private final Map<Target, ServerChannel> channels = new HashMap<>();
     private final Map<Target, HostAddresses> hosts = new HashMap<>();
     private @Nullable Dialer current;
     private int preferred;
     /**
      * The IP addresses of the preferred host name that have not failed yet, starting with the address in use. Empty
-     * unless a call to the host name has timed out.
+     * unless the client has left the address that gRPC chose for the host name.
      */
     private final Deque<Target> alternatives = new ArrayDeque<>();
     /**
@@ -89,6 +90,11 @@ final class ChannelPool implements AutoCloseable {
         this.random = random;
         this.nanoClock = nanoClock;
         targets.forEach(target -> hosts.put(target, new HostAddresses(() -> resolver.apply(target), lookups)));
+        this.search = new GatewaySearch(this, random, nanoClock);
+    }
+
+    GatewaySearch search() {
+        return search;
     }
 
     /** Returns a value that changes whenever a credential file changes. */
@@ -154,8 +160,10 @@ final class ChannelPool implements AutoCloseable {
     /**
      * Fails over from {@code server} to the next address. Does nothing if {@code server} is no longer the preferred
      * channel, for example because another thread has already failed over.
+     *
+     * @param tryEachAddress whether to try the IP addresses of the server's host name before the next target
      */
-    void failOverFrom(ServerChannel server, boolean hasTimedOut) {
+    void failOverFrom(ServerChannel server, boolean tryEachAddress) {
         Target failed = server.target();
         synchronized (this) {
             if (channels.get(preferredTarget()) != server) {
@@ -164,7 +172,7 @@ final class ChannelPool implements AutoCloseable {
             if (failed.isResolved()) {
                 alternatives.removeFirst();
                 channels.remove(failed);
-            } else if (hasTimedOut) {
+            } else if (tryEachAddress) {
                 // Use the reverse order, because gRPC has most likely been waiting for the first address.
                 hostOf(failed).alternatives().forEach(alternatives::addFirst);
             }
@@ -179,6 +187,64 @@ final class ChannelPool implements AutoCloseable {
         if (failed.isResolved()) {
             server.retire(); // The address may have left the DNS record, in which case it is never used again.
         }
+    }
+
+    /** Closes a channel, so that the next call to its address opens a connection that may reach another gateway. */
+    void discard(ServerChannel server) {
+        synchronized (this) {
+            channels.remove(server.target(), server);
+        }
+        server.retire();
+    }
+
+    /**
+     * Creates a channel to each address other than that of {@code server}. If there is no other address, the channel
+     * leads to the same address, which may be a load balancer. The caller must close each channel or pass it to
+     * {@link #switchTo}.
+     */
+    synchronized List<ServerChannel> dialAlternativesTo(ServerChannel server) {
+        if (channels.get(server.target()) != server) {
+            return List.of();
+        }
+        List<Target> addresses = new ArrayList<>();
+        for (Target target : targets) {
+            List<Target> resolved = hostOf(target).alternatives();
+            addresses.addAll(resolved.isEmpty() ? List.of(target) : resolved);
+            hostOf(target).refresh();
+        }
+        if (addresses.size() > 1) {
+            addresses.remove(server.target());
+        }
+        Dialer dialer = Objects.requireNonNull(current);
+        return addresses.stream()
+                .map(address -> new ServerChannel(address, dialer))
+                .toList();
+    }
+
+    /**
+     * Makes {@code next} the preferred channel, and retires all other channels so that their streams reopen there.
+     *
+     * @return false if nothing was changed because {@code previous} has left the pool, for example because the
+     *     credentials changed or the client was closed
+     */
+    boolean switchTo(ServerChannel next, ServerChannel previous) {
+        List<ServerChannel> replaced;
+        synchronized (this) {
+            if (channels.get(previous.target()) != previous) {
+                return false;
+            }
+            replaced = List.copyOf(channels.values());
+            channels.clear();
+            channels.put(next.target(), next);
+            preferred = targets.indexOf(new Target(next.target().address()));
+            alternatives.clear();
+            if (next.target().isResolved()) {
+                alternatives.add(next.target());
+            }
+            scheduleProbe();
+        }
+        replaced.forEach(ServerChannel::retire);
+        return true;
     }
 
     private void scheduleProbe() {
@@ -208,7 +274,7 @@ final class ChannelPool implements AutoCloseable {
                 new StreamObserver<HealthCheckResponse>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
-                        onProbeResult(true);
+                        onProbeResult(GatewayState.of(response).isCurrent());
                     }
 
                     @Override
@@ -222,9 +288,9 @@ final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Handles the result of probing the primary address. If the primary is serving, it becomes the preferred address
-     * again, and streams on the fallback address are canceled so that they reopen on the primary. If the primary is not
-     * serving, another probe is scheduled.
+     * Handles the result of probing the primary address. If the primary is serving current state, it becomes the
+     * preferred address again, and streams on the fallback address are canceled so that they reopen on the primary.
+     * Otherwise, another probe is scheduled.
      */
     private void onProbeResult(boolean isServing) {
         ServerChannel previous = null;

@@ -33,7 +33,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final Consumer<ClusterWatch> onClose;
     private final ViewAssembler assembler = new ViewAssembler();
     private volatile boolean isClosed;
-    /** When the last message arrived from the gateway, as a {@link SessionScheduler#nanoTime} value. */
+    /** When the view was last known to be current, as a {@link SessionScheduler#nanoTime} value. */
     private volatile long confirmedAt;
 
     /**
@@ -46,6 +46,9 @@ public final class ClusterWatch implements AutoCloseable {
      * Whether the listener has been notified of an outage that has not ended yet. Accessed only by the watch's thread.
      */
     private boolean inOutage;
+
+    /** Whether the listener was last notified of stale state. Accessed only by the watch's thread. */
+    private boolean isStale;
 
     ClusterWatch(
             RetryingCalls calls,
@@ -71,8 +74,9 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /**
-     * Returns the time since the gateway last confirmed that the view is current. If nothing changes, the gateway sends
-     * a confirmation every 20 s. Returns empty until the first snapshot is complete.
+     * Returns the time since the view was last known to be current. If nothing changes, the gateway sends a
+     * confirmation every 20 s. The age keeps growing while the gateway is unreachable or has lost contact with etcd.
+     * Returns empty until the first snapshot is complete.
      */
     public Optional<Duration> age() {
         return view().map(view -> Duration.ofNanos(Math.max(0, scheduler.nanoTime() - confirmedAt)));
@@ -121,13 +125,25 @@ public final class ClusterWatch implements AutoCloseable {
         if (isClosed) {
             throw new CancellationException("the watch was closed by its own listener");
         }
-        confirmedAt = scheduler.nanoTime(); // Set this first, so that age() never reports an old age for the new view.
+        boolean awaitsMoreParts = message.hasResync()
+                || (message.hasSnapshot() && !message.getSnapshot().getComplete());
+        if (!awaitsMoreParts) {
+            recordAge(GatewayState.ageOf(message)); // Do this first, so that age() is correct for the new view.
+        }
         assembler.apply(message, listener);
         canResume = true;
         backoff.reset();
         if (inOutage) {
             inOutage = false;
             listener.recovered();
+        }
+    }
+
+    private void recordAge(Duration age) {
+        confirmedAt = scheduler.nanoTime() - age.toNanos();
+        if (isStale == age.isZero()) {
+            isStale = !isStale;
+            listener.stalenessChanged(age);
         }
     }
 
@@ -180,6 +196,11 @@ public final class ClusterWatch implements AutoCloseable {
             @Override
             public void leaderChanged(ClusterView view) {
                 invokeListener(() -> listener.leaderChanged(view));
+            }
+
+            @Override
+            public void stalenessChanged(Duration age) {
+                invokeListener(() -> listener.stalenessChanged(age));
             }
 
             @Override

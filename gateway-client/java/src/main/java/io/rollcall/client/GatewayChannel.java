@@ -111,13 +111,13 @@ final class GatewayChannel extends Channel {
                 return Status.UNAVAILABLE.withDescription(
                         "the client switched to a new connection; open the stream again");
             }
+            GatewayException failure = server.describe(new StatusRuntimeException(status, trailers));
             // An idle stream can reach its deadline even though the gateway is healthy, so do not count a stream's
             // timeout as a failure of the gateway.
             if (!isStream || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
-                calls.recordFailure(server, status.getCode());
+                calls.recordFailure(server, status.getCode(), failure.isBehind(false));
             }
-            return status.withDescription(server.describe(new StatusRuntimeException(status, trailers))
-                    .getMessage());
+            return status.withDescription(failure.getMessage());
         }
     }
 }

@@ -31,6 +31,9 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
+ * <p>A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has
+ * lost contact with etcd, the client moves to a fresher gateway. If there is none, results report their age (R2).
+ *
  * <p>This class is thread-safe. Methods that call the gateway block for at most the configured deadline, and throw
  * {@link GatewayException} if the gateway refuses the call or is unreachable. Interrupting the calling thread cancels
  * the call. All clients in a JVM share the same background threads, including gRPC's. These are daemon threads that
@@ -43,6 +46,7 @@ public final class GatewayClient implements AutoCloseable {
     private final SpiffeId identity;
     private final ChannelPool pool;
     private final RetryingCalls calls;
+    private final Reads reads;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
 
     private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
@@ -51,6 +55,7 @@ public final class GatewayClient implements AutoCloseable {
         this.identity = identity;
         this.pool = pool;
         this.calls = new RetryingCalls(pool, limits);
+        this.reads = new Reads(calls, pool);
     }
 
     /** Returns a new builder. A gateway address and credentials must be set before building. */
@@ -134,24 +139,24 @@ public final class GatewayClient implements AutoCloseable {
 
     /** Returns the namespace's nodes, including the caller. Nodes whose lease has expired are omitted. */
     public NodeList nodes() {
-        return NodeList.of(calls.call(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
+        return NodeList.of(reads.read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
     }
 
     /** Returns the cluster's leader, as reported to the gateway by the cluster's nodes. */
     public Leadership leader() {
         return Leadership.of(
-                calls.call(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance()));
+                reads.read(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance()));
     }
 
     /** Returns statistics for the namespace. */
     public Stats stats() {
-        return Stats.of(calls.call(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
+        return Stats.of(reads.read(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
     }
 
     /** Returns the gateway's health. This call needs only the client certificate, so the token is not sent. */
     public Health health() {
         return Health.of(
-                calls.call(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance()));
+                reads.read(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance()));
     }
 
     /**
@@ -191,8 +196,8 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     private Optional<NodeInfo> findNode(int nodeId) {
-        return calls
-                .call(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance())
+        return reads
+                .read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance())
                 .getNodesList()
                 .stream()
                 .filter(node -> node.getNodeId() == nodeId)

@@ -149,6 +149,14 @@ public final class GatewayException extends RuntimeException {
         return code == Status.Code.INVALID_ARGUMENT || "TOO_MUCH_METADATA".equals(reason);
     }
 
+    /**
+     * Returns whether the gateway refused the call because its state is too old. A gateway refuses a read with
+     * {@code NOT_OWNER} only if it has not reached the requested revision.
+     */
+    boolean isBehind(boolean isRead) {
+        return "GATEWAY_BEHIND".equals(reason) || (isRead && "NOT_OWNER".equals(reason));
+    }
+
     /** Serializes a copy without the cause, because gRPC's exceptions are not serializable. */
     private Object writeReplace() {
         GatewayException copy =

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.rollcall.v1.HealthCheckResponse;
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -9,8 +10,9 @@ import java.time.Instant;
  * @param status the status string that the gateway reports, normally {@code healthy}
  * @param time the current time according to the gateway's clock
  * @param version the gateway's version
+ * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
-public record Health(String status, Instant time, String version) {
+public record Health(String status, Instant time, String version, Duration age) {
 
     /** Returns whether the gateway reports itself as healthy. */
     public boolean isHealthy() {
@@ -18,6 +20,10 @@ public record Health(String status, Instant time, String version) {
     }
 
     static Health of(HealthCheckResponse reply) {
-        return new Health(reply.getStatus(), WireTime.instant(reply.getTimestamp()), reply.getVersion());
+        return new Health(
+                reply.getStatus(),
+                WireTime.instant(reply.getTimestamp()),
+                reply.getVersion(),
+                GatewayState.ageOf(reply));
     }
 }

@@ -111,8 +111,9 @@ final class HeartbeatSender {
             return reply;
         } catch (StatusRuntimeException e) {
             close();
-            calls.recordFailure(server, e.getStatus().getCode());
-            throw server.describe(e);
+            GatewayException failure = server.describe(e);
+            calls.recordFailure(server, e.getStatus().getCode(), failure.isBehind(false));
+            throw failure;
         }
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.LeaderConflict;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -10,8 +11,10 @@ import java.util.Optional;
  * @param leader the leader, or empty if no leader is known
  * @param term the recorded Raft term, or 0 if there is none. The term is kept when the leader's lease expires.
  * @param conflict present if two different nodes were reported as leader for this term
+ * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
-public record Leadership(Optional<Node> leader, long term, Optional<Conflict> conflict, Revision revision) {
+public record Leadership(
+        Optional<Node> leader, long term, Optional<Conflict> conflict, Revision revision, Duration age) {
 
     /**
      * A conflict in which two nodes were reported as leader for the same term.
@@ -27,7 +30,8 @@ public record Leadership(Optional<Node> leader, long term, Optional<Conflict> co
                 reply.hasLeader() ? Optional.of(Node.of(reply.getLeader())) : Optional.empty(),
                 reply.getTerm(),
                 reply.hasConflict() ? Optional.of(conflict(reply.getConflict())) : Optional.empty(),
-                Revision.of(reply));
+                Revision.of(reply),
+                GatewayState.ageOf(reply));
     }
 
     static Conflict conflict(LeaderConflict conflict) {

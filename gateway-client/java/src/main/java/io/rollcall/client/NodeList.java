@@ -1,13 +1,16 @@
 package io.rollcall.client;
 
 import io.rollcall.v1.GetNodesResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A list of the namespace's nodes at the given revision, ordered by id. Nodes whose lease has expired are not included.
+ *
+ * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
-public record NodeList(List<Node> nodes, Revision revision) {
+public record NodeList(List<Node> nodes, Revision revision, Duration age) {
 
     public NodeList {
         nodes = List.copyOf(nodes);
@@ -19,6 +22,6 @@ public record NodeList(List<Node> nodes, Revision revision) {
     }
 
     static NodeList of(GetNodesResponse reply) {
-        return new NodeList(Node.listOf(reply.getNodesList()), Revision.of(reply));
+        return new NodeList(Node.listOf(reply.getNodesList()), Revision.of(reply), GatewayState.ageOf(reply));
     }
 }

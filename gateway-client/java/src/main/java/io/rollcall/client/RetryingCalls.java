@@ -20,7 +20,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +43,10 @@ final class RetryingCalls {
     private final CallLimits limits;
     private final SharedThreads threads = SharedThreads.INSTANCE;
     private final CopyOnWriteArrayList<Consumer<Revision>> observers = new CopyOnWriteArrayList<>();
-    /**
-     * The registry id from the latest response. A registry id identifies the gateway's store. The value is empty if no
-     * response has arrived yet, or if the gateway is a legacy gateway, which sends no registry id.
-     */
-    private final AtomicReference<String> lastRegistryId = new AtomicReference<>("");
+    private final ReadPosition position = new ReadPosition();
+
+    /** A reply, and the channel on which it arrived. */
+    record Response<R>(ServerChannel server, R reply) {}
 
     RetryingCalls(ChannelPool pool, CallLimits limits) {
         this.pool = pool;
@@ -81,7 +79,12 @@ final class RetryingCalls {
      *     exception describes the failure that {@link GatewayException#preferredForRetry} selects.
      */
     <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        Deadline deadline = Deadline.after(deadline(timeout).toNanos(), TimeUnit.NANOSECONDS);
+        return exchange(method, request, after(deadline(timeout))).reply();
+    }
+
+    /** Like {@link #call(MethodDescriptor, Message, Duration)}, but also returns the channel that responded. */
+    <Q extends Message, R extends Message> Response<R> exchange(
+            MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
         Set<Target> tried = new HashSet<>();
         @Nullable GatewayException bestFailure = null;
         // The address of the latest attempt, until that attempt fails or exceeds its share.
@@ -104,7 +107,7 @@ final class RetryingCalls {
                 }
                 Attempts.Attempt<R> attempt = attempts.awaitNext(current == null ? null : shareEnd);
                 if (attempt == null) {
-                    recordFailure(Objects.requireNonNull(current), Status.Code.DEADLINE_EXCEEDED);
+                    recordFailure(Objects.requireNonNull(current), Status.Code.DEADLINE_EXCEEDED, false);
                     current = null;
                     continue;
                 }
@@ -112,7 +115,7 @@ final class RetryingCalls {
                 try {
                     R reply = attempt.reply();
                     recordResponse(server, reply);
-                    return reply;
+                    return new Response<>(server, reply);
                 } catch (StatusRuntimeException e) {
                     Status.Code code = e.getStatus().getCode();
                     GatewayException failure = server.describe(e);
@@ -125,7 +128,7 @@ final class RetryingCalls {
                                 && failure.retryAfter().isEmpty()) {
                             tried.remove(server.target());
                         }
-                        recordFailure(server, code);
+                        recordFailure(server, code, failure.isBehind(Reads.acceptsPosition(request)));
                     }
                     if (!needsFailover(code)) {
                         throw failure;
@@ -147,10 +150,23 @@ final class RetryingCalls {
         return Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }
 
+    static Deadline after(Duration timeout) {
+        return Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the highest revision that the client has seen. */
+    ReadPosition position() {
+        return position;
+    }
+
+    /** Calls {@link GatewaySearch#leaveIfStale} with a share of the time until the deadline. */
+    boolean leaveIfStale(ServerChannel server, GatewayState state, Deadline deadline) {
+        return pool.search().leaveIfStale(server, state, remaining(deadline).dividedBy(MAX_SHARES));
+    }
+
     /** Returns the share of the client's deadline that a call would give to the preferred address. */
     Duration firstAttemptTimeout() {
-        return remaining(
-                shareEnd(Deadline.after(deadline().toNanos(), TimeUnit.NANOSECONDS), pool.preferred(), Set.of()));
+        return remaining(shareEnd(after(deadline()), pool.preferred(), Set.of()));
     }
 
     /** Returns the client's deadline. */
@@ -190,7 +206,7 @@ final class RetryingCalls {
     void recordResponse(ServerChannel server, Message reply) {
         recordResponse(server);
         Revision revision = Revision.of(reply);
-        String previous = lastRegistryId.getAndSet(revision.registryId());
+        String previous = position.advance(revision).getRegistryId();
         if (!previous.isEmpty() && !previous.equals(revision.registryId())) {
             log.warn(
                     "Gateway {} serves registry {}, but earlier responses came from registry {}; resynchronizing."
@@ -211,11 +227,17 @@ final class RetryingCalls {
     /**
      * Records a failed call, and fails over to the next address if the gateway was unavailable or did not respond in
      * time.
+     *
+     * @param isBehind whether the gateway refused the call because its state is too old. The connection is then closed,
+     *     because a load balancer or a host name with several addresses may lead to another gateway.
      */
-    void recordFailure(ServerChannel server, Status.Code code) {
+    void recordFailure(ServerChannel server, Status.Code code, boolean isBehind) {
         server.recordFailure(code);
         if (needsFailover(code)) {
-            pool.failOverFrom(server, code == Status.Code.DEADLINE_EXCEEDED);
+            pool.failOverFrom(server, isBehind || code == Status.Code.DEADLINE_EXCEEDED);
+        }
+        if (isBehind) {
+            pool.discard(server);
         }
     }
 
@@ -224,9 +246,10 @@ final class RetryingCalls {
     }
 
     /**
-     * Opens a server stream without a deadline, and passes each message to {@code consumer} until the gateway closes
+     * Opens a watch stream without a deadline, and passes each message to {@code consumer} until the gateway closes
      * the stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
-     * cancels the stream.
+     * cancels the stream. If a message reports stale state and another gateway is fresher, the stream fails, and the
+     * next attempt uses that gateway.
      *
      * @param firstMessageTimeout how long to wait for the first message
      * @throws GatewayException if the stream broke or was refused. If the address was unavailable or sent no message in
@@ -245,16 +268,23 @@ final class RetryingCalls {
                 firstMessageTimeout.toNanos());
         server.registerStream(canceler);
         try {
-            Iterator<R> replies = ClientCalls.blockingServerStreamingCall(server.channel(), method, options, request);
+            Iterator<R> replies = ClientCalls.blockingServerStreamingCall(
+                    server.channel(), method, options, Reads.notBefore(position.get(), request));
             while (replies.hasNext()) {
                 R reply = replies.next();
                 timeout.cancel(false);
                 recordResponse(server, reply);
                 consumer.accept(reply);
+                if (leaveIfStale(server, GatewayState.of(reply), after(deadline()))) {
+                    throw Status.UNAVAILABLE
+                            .withDescription("the gateway's state is stale; switching to another gateway")
+                            .asRuntimeException();
+                }
             }
         } catch (StatusRuntimeException e) {
-            recordFailure(server, e.getStatus().getCode());
-            throw server.describe(e);
+            GatewayException failure = server.describe(e);
+            recordFailure(server, e.getStatus().getCode(), failure.isBehind(true));
+            throw failure;
         } finally {
             timeout.cancel(false);
             server.unregisterStream(canceler);

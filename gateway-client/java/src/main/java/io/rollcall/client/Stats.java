@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param term the Raft term that the gateway has recorded, or 0 if there is none
  * @param bootstrapped whether a node has been chosen to bootstrap the cluster in the current epoch
  * @param uptime the gateway's uptime
+ * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
 public record Stats(
         int total,
@@ -23,7 +24,8 @@ public record Stats(
         long term,
         boolean bootstrapped,
         Duration uptime,
-        Revision revision) {
+        Revision revision,
+        Duration age) {
 
     static Stats of(GetStatsResponse reply) {
         return new Stats(
@@ -35,6 +37,7 @@ public record Stats(
                 reply.getTerm(),
                 reply.getBootstrapInitiated(),
                 WireTime.duration(reply.getUptime()),
-                Revision.of(reply));
+                Revision.of(reply),
+                GatewayState.ageOf(reply));
     }
 }

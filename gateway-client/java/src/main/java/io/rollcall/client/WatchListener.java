@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -49,6 +50,14 @@ public interface WatchListener {
      * leader and term.
      */
     default void leaderChanged(ClusterView view) {}
+
+    /**
+     * Called when the watch's gateway starts to report stale state because it has lost contact with etcd, and again
+     * when the watch receives current state. The watch moves to a fresher gateway automatically.
+     *
+     * @param age the time since the state was last known to be current, or zero if the state is current again
+     */
+    default void stalenessChanged(Duration age) {}
 
     /** Called once per outage, when the gateway stops responding or refuses the watch. The watch keeps retrying. */
     default void outage(GatewayException cause) {}

@@ -12,8 +12,10 @@ import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ class ChannelPoolTest {
     private final FakeGateway primary = FakeGateway.start();
     private final FakeGateway secondary = FakeGateway.start();
     private final AtomicLong nanos = new AtomicLong();
+    private final List<String> checkedAuthorities = new CopyOnWriteArrayList<>();
     private final Dialer dialer = new PlaintextDialer(CallLimits.DEFAULT, List.of(new WithoutDeadline()));
     private final ChannelPool pool = new ChannelPool(
             List.of(Target.parse(primary.target()), Target.parse(secondary.target())),
@@ -40,9 +43,10 @@ class ChannelPoolTest {
      * Removes the deadline from every call. The pool probes the primary address with a two-second deadline, which could
      * expire on a busy test machine.
      */
-    private static final class WithoutDeadline implements ClientInterceptor {
+    private final class WithoutDeadline implements ClientInterceptor {
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            checkedAuthorities.add(next.authority());
             return next.newCall(method, options.withDeadline(null));
         }
     }
@@ -79,6 +83,26 @@ class ChannelPoolTest {
         assertThat(second.isRetired())
                 .as("the second channel is retired, so that its streams reopen on the primary")
                 .isTrue();
+    }
+
+    @Test
+    void r2_primary_thatIsStale_isNotUsedAgain() {
+        pool.preferred();
+        primary.fail();
+        call();
+        ServerChannel second = pool.preferred();
+        primary.recover();
+        primary.stateAge(Duration.ofMinutes(1));
+        checkedAuthorities.clear();
+
+        // A second probe starts only after the result of the first one has been handled.
+        await().until(() -> {
+            nanos.addAndGet(MAX_FAILBACK_DELAY.toNanos());
+            call();
+            return Collections.frequency(checkedAuthorities, primary.target()) >= 2;
+        });
+
+        assertThat(pool.preferred()).isSameAs(second);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Revision;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ class ElectionTest {
     }
 
     private static Leadership noLeader(long term) {
-        return new Leadership(Optional.empty(), term, Optional.empty(), new Revision("r", 1, 1));
+        return new Leadership(Optional.empty(), term, Optional.empty(), new Revision("r", 1, 1), Duration.ZERO);
     }
 
     private static List<Integer> claimants(List<Node> live, long term) {
@@ -69,16 +70,16 @@ class ElectionTest {
 
     @Test
     void aBootstrapNodeRecordedAsLeader_claimsTheFirstTerm() {
-        Leadership withoutTerm =
-                new Leadership(Optional.of(node(2, NodeStatus.ACTIVE)), 0, Optional.empty(), new Revision("r", 1, 1));
+        Leadership withoutTerm = new Leadership(
+                Optional.of(node(2, NodeStatus.ACTIVE)), 0, Optional.empty(), new Revision("r", 1, 1), Duration.ZERO);
         assertThat(new Election(2).shouldClaim(withoutTerm, THREE_NODES, true)).isTrue();
         assertThat(new Election(1).shouldClaim(withoutTerm, THREE_NODES, false)).isFalse();
     }
 
     @Test
     void withALeader_noNodeClaimsATerm() {
-        Leadership withLeader =
-                new Leadership(Optional.of(node(2, NodeStatus.ACTIVE)), 4, Optional.empty(), new Revision("r", 1, 1));
+        Leadership withLeader = new Leadership(
+                Optional.of(node(2, NodeStatus.ACTIVE)), 4, Optional.empty(), new Revision("r", 1, 1), Duration.ZERO);
         for (int id = 1; id <= 3; id++) {
             assertThat(new Election(id).shouldClaim(withLeader, THREE_NODES, true))
                     .isFalse();

@@ -42,7 +42,7 @@ final class FakeFeed {
      * Adds a watcher, and sends it either the changes that it missed or a snapshot.
      *
      * @param parts a snapshot of the current state, split into parts that are sent as separate messages
-     * @param header the template for each message. Only the fields that identify the current revision are set.
+     * @param header the template for each message. Only the current revision and its age are set.
      */
     void watch(
             WatchNodesRequest request,
@@ -54,10 +54,10 @@ final class FakeFeed {
         if (request.hasAfterRevision() && canResume(request, header)) {
             history.stream()
                     .filter(message -> message.getRevision() > request.getAfterRevision())
-                    .forEach(watcher::onNext);
-            watcher.onNext(header.toBuilder()
-                    .setProgress(WatchProgress.getDefaultInstance())
-                    .build());
+                    .forEach(message -> watcher.onNext(message.toBuilder()
+                            .setStateAgeMs(header.getStateAgeMs())
+                            .build()));
+            watcher.onNext(progress(header));
             return;
         }
         if (request.hasAfterRevision()) {
@@ -67,6 +67,16 @@ final class FakeFeed {
         }
         parts.forEach(
                 part -> watcher.onNext(header.toBuilder().setSnapshot(part).build()));
+    }
+
+    void sendProgress(WatchNodesResponse header) {
+        watchers.forEach(watcher -> watcher.onNext(progress(header)));
+    }
+
+    private static WatchNodesResponse progress(WatchNodesResponse header) {
+        return header.toBuilder()
+                .setProgress(WatchProgress.getDefaultInstance())
+                .build();
     }
 
     private boolean canResume(WatchNodesRequest request, WatchNodesResponse header) {

@@ -142,6 +142,14 @@ public final class FakeGateway implements AutoCloseable {
         namespace.restoreSnapshot();
     }
 
+    /**
+     * Makes reads and watches report that the state has the given age, like a gateway that has lost contact with etcd.
+     * Open watches receive the age immediately. Zero means that the state is current.
+     */
+    public void stateAge(Duration age) {
+        namespace.stateAge(age);
+    }
+
     /** Fails every open watch stream with UNAVAILABLE. */
     public void breakWatches() {
         namespace.breakWatches();

@@ -40,6 +40,7 @@ final class FakeNamespace {
     private final Map<Integer, Integer> heartbeatCounts = new HashMap<>();
     private final List<RegisterNodeRequest> registerRequests = new ArrayList<>();
     private Duration heartbeatInterval = Duration.ofSeconds(30);
+    private long stateAgeMillis;
     private int registry = 1;
     private long branch = 1;
     private @Nullable Snapshot snapshot;
@@ -125,6 +126,11 @@ final class FakeNamespace {
         feed.watch(request, watcher, parts, header());
     }
 
+    synchronized void stateAge(Duration age) {
+        stateAgeMillis = age.toMillis();
+        feed.sendProgress(header());
+    }
+
     synchronized void breakWatches() {
         feed.breakAll();
     }
@@ -144,6 +150,7 @@ final class FakeNamespace {
 
     private WatchNodesResponse header() {
         return WatchNodesResponse.newBuilder()
+                .setStateAgeMs(stateAgeMillis)
                 .setRevision(revision)
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
@@ -302,6 +309,7 @@ final class FakeNamespace {
 
     synchronized GetLeaderResponse leader() {
         GetLeaderResponse.Builder reply = GetLeaderResponse.newBuilder()
+                .setStateAgeMs(stateAgeMillis)
                 .setTerm(term)
                 .setRevision(revision)
                 .setEpoch(epoch)
@@ -313,6 +321,7 @@ final class FakeNamespace {
 
     synchronized GetNodesResponse nodes(GetNodesRequest request) {
         return GetNodesResponse.newBuilder()
+                .setStateAgeMs(stateAgeMillis)
                 .addAllNodes(nodesExcept(request.getRequestingNodeId()))
                 .setRevision(revision)
                 .setEpoch(epoch)
@@ -323,6 +332,7 @@ final class FakeNamespace {
 
     synchronized GetStatsResponse stats() {
         return GetStatsResponse.newBuilder()
+                .setStateAgeMs(stateAgeMillis)
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
                 .setLeaderId(leader)
@@ -337,6 +347,7 @@ final class FakeNamespace {
 
     synchronized HealthCheckResponse health() {
         return HealthCheckResponse.newBuilder()
+                .setStateAgeMs(stateAgeMillis)
                 .setStatus("healthy")
                 .setVersion("fake")
                 .setRevision(revision)

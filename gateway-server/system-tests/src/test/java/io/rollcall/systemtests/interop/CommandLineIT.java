@@ -270,7 +270,7 @@ class CommandLineIT {
             assertThat(runForOutput(EXIT_REFUSED, operator("gamma"), "reset-bootstrap", "--reason", "a test"))
                     .endsWith("1 node is still running. Stop it, or pass --force.");
             List<String> steps = run(EXIT_OK, node("gamma", 1), "doctor", "--register");
-            assertThat(steps).hasSize(8).allSatisfy(step -> assertThat(step).startsWith("ok    "));
+            assertThat(steps).hasSize(9).allSatisfy(step -> assertThat(step).startsWith("ok    "));
             assertThat(steps).last().asString().contains("node 1 was registered in epoch");
             assertThat(run(EXIT_OK, node("gamma", 2), "nodes"))
                     .as("the node table contains only its header and the bootstrap node")

@@ -1,0 +1,117 @@
+"""Tracks how recent the state is that a client has seen (R1), and that a gateway serves (R2)."""
+
+import random
+import threading
+from typing import Any, Callable, NamedTuple, Optional
+
+from ._model import Revision, age_of
+from .v1 import gateway_pb2 as pb
+
+# Gateways that lose etcd together report slightly different ages. Such a difference must not attract all clients to one
+# gateway.
+_MIN_AGE_DIFFERENCE = 5.0
+_MIN_SEARCH_INTERVAL = 1.0
+_MAX_SEARCH_INTERVAL = 30.0
+
+
+class ReadPosition:
+    """The highest revision that a client has seen in any reply. Thread-safe.
+
+    A different branch does not reset the position, because every takeover starts a new branch, and a lagging gateway
+    still replies from the previous one. Only a gateway can determine that a branch was lost in a restore.
+    """
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self.highest: Optional[Revision] = None
+
+    def advance(self, revision: Revision) -> Optional[Revision]:
+        """Records a reply's revision, and returns the previous position. A different registry replaces the position."""
+        with self._lock:
+            previous = self.highest
+            if not is_before(revision, previous):
+                self.highest = revision
+            return previous
+
+    def rewind(self, lost: Revision, revision: Revision) -> None:
+        """Moves back to a revision of a restored registry, unless the position has changed since it was ``lost``."""
+        with self._lock:
+            if self.highest == lost:
+                self.highest = revision
+
+
+def is_before(revision: Revision, position: Optional[Revision]) -> bool:
+    return position is not None and revision.registry_id == position.registry_id and revision.number < position.number
+
+
+def accepts_position(request: Any) -> bool:
+    return "not_before" in request.DESCRIPTOR.fields_by_name
+
+
+def set_not_before(request: Any, position: Optional[Revision]) -> None:
+    if position is not None and position.registry_id:
+        request.not_before.CopyFrom(
+            pb.Position(revision=position.number, registry_id=position.registry_id, branch=position.branch)
+        )
+
+
+class GatewayState(NamedTuple):
+    """Describes how recent a gateway's state is, according to a reply to a read or a watch message."""
+
+    revision: Revision
+    age: float
+
+    @classmethod
+    def of(cls, reply: Any) -> "GatewayState":
+        return cls(Revision.of(reply), age_of(reply))
+
+    @property
+    def is_current(self) -> bool:
+        return self.age == 0
+
+    def is_fresher_than(self, stale: "GatewayState") -> bool:
+        """The revision takes precedence over the age, because an older gateway version never reports an age."""
+        if self.revision.registry_id != stale.revision.registry_id:
+            return self.is_current
+        if self.revision.number != stale.revision.number:
+            return self.revision.number > stale.revision.number
+        return self.is_current or self.age + _MIN_AGE_DIFFERENCE < stale.age
+
+
+class SearchSchedule:
+    """Decides when a client with stale state searches for a fresher gateway. Thread-safe.
+
+    While the state stays stale, the interval between searches doubles from about 1 s to about 30 s, so that an outage
+    of etcd causes little additional load.
+    """
+
+    def __init__(self, clock: Callable[[], float]) -> None:
+        self.searches = 0
+        """The number of searches since the last reply with current state."""
+        self._clock = clock
+        self._lock = threading.Lock()
+        self._is_searching = False
+        self._last_search_at = clock()
+        self._interval = 0.0
+        self._jitter = 1.0
+
+    def reset_interval(self) -> None:
+        with self._lock:
+            self.searches = 0
+            self._interval = min(self._interval, _MIN_SEARCH_INTERVAL)
+
+    def begin_if_due(self) -> bool:
+        """Returns whether the caller must search, and then call :meth:`finish`."""
+        with self._lock:
+            if self._is_searching or self._clock() - self._last_search_at < self._interval * self._jitter:
+                return False
+            self._is_searching = True
+            return True
+
+    def finish(self) -> None:
+        with self._lock:
+            self._is_searching = False
+            self._last_search_at = self._clock()
+            self._interval = min(2 * self._interval, _MAX_SEARCH_INTERVAL) if self.searches else _MIN_SEARCH_INTERVAL
+            self._jitter = random.uniform(0.8, 1.2)
+            self.searches += 1
