@@ -17,7 +17,7 @@
         !{var isRunning = member.state() == GatewayState.RUNNING;}
         <tr data-gateway="${member.id()}" data-state="${member.state().label()}">
 <th scope="row"><code>${member.nodeAddress()}</code>@if(member.isSelf()) <span class="muted">this gateway</span>@endif</th>
-<td data-label="State">@template.part.gatewaystate(state = member.state())@if(!isRunning && model.canDismiss()) <a class="button copy" id="dismiss-${member.id()}" href="/gateways/${member.id()}/dismiss">Dismiss…<span class="sr"> ${member.nodeAddress()}</span></a>@endif</td>
+<td data-label="State">@template.part.gatewaystate(state = member.state())@if(!isRunning && model.canDismiss()) <a class="button copy" id="dismiss-${member.id()}" href="/gateways/${member.id()}/dismiss">Dismiss…<span class="sr"> ${member.nodeAddress()}</span></a>@endif@if(isRunning && !member.problem().isEmpty())<p class="sign warning"><span aria-hidden="true">△</span> ${member.problem()}</p>@endif</td>
 <td data-label="Owns" class="right num">${isRunning ? Formats.count(member.ownedNamespaces().size(), "namespace", "namespaces") : "–"}</td>
 <td data-label="Console">@if(isRunning)<a href="${member.consoleUrl()}/">${member.consoleUrl()}</a>@else<span class="muted">${member.consoleUrl()}</span>@endif</td>
 <td data-label="Version">${member.version()}</td>

@@ -142,6 +142,7 @@ public final class FakeReports implements ConsoleReports {
                                 "0.1.0",
                                 now.minusSeconds(86_400),
                                 ownedByFirstGateway,
+                                "",
                                 true,
                                 OptionalLong.of(0),
                                 now.minusSeconds(2)),
@@ -153,6 +154,7 @@ public final class FakeReports implements ConsoleReports {
                                 "0.1.0",
                                 now.minusSeconds(7_200),
                                 List.of("orders-raft"),
+                                "Has no configuration for secret-tenant.",
                                 false,
                                 OptionalLong.of(lag),
                                 now.minusSeconds(4)),
@@ -172,6 +174,7 @@ public final class FakeReports implements ConsoleReports {
                 "0.1.0",
                 lastSeen.minusSeconds(7_200),
                 List.of(),
+                "",
                 false,
                 OptionalLong.empty(),
                 lastSeen);

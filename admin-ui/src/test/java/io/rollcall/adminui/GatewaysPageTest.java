@@ -18,6 +18,16 @@ class GatewaysPageTest extends ConsoleTest {
     }
 
     @Test
+    void aGatewaysProblem_isHiddenFromTenants_becauseItNamesOtherNamespaces() throws IOException {
+        fixture.backend.putNamespace("alpha", 1, List.of());
+        assertThat(fixture.signedIn("anna", "administrator", "alpha")
+                        .get("/gateways")
+                        .body())
+                .doesNotContain("secret-tenant");
+        assertThat(fixture.signedIn().get("/gateways").body()).contains("Has no configuration for secret-tenant.");
+    }
+
+    @Test
     void dismissing_requiresAnAdministratorOfAllNamespaces_andACsrfToken_andIsAudited() throws IOException {
         fixture.backend.putNamespace("alpha", 1, List.of());
         Browser tenant = fixture.signedIn("anna", "administrator", "alpha");

@@ -65,8 +65,8 @@ final class PermittedReports implements ConsoleReports {
     }
 
     /**
-     * Lists only the user's namespaces. The lag and the note concern the store that all tenants share, so they require
-     * access to all namespaces.
+     * Lists only the user's namespaces. The lag, the note and a gateway's problem concern other tenants too, so they
+     * require access to all namespaces.
      */
     @Override
     public GatewayClusterView gatewayCluster() {
@@ -88,6 +88,7 @@ final class PermittedReports implements ConsoleReports {
                 member.version(),
                 member.startedAt(),
                 visible(member.ownedNamespaces()),
+                "",
                 member.isSelf(),
                 OptionalLong.empty(),
                 member.reportedAt());

@@ -231,10 +231,9 @@ public final class Gateway implements AutoCloseable {
                 List.of(leases, claims, feed, lastHour, consoleChanges, audit.namespaces(), duplicates));
         listeners.addAll(dependencies.extraListeners());
         RegistryStore store = dependencies.storeDecorator().apply(cluster.registryStore());
-        registry =
-                lifecycle.register(Registry.open(store, audit.changes(), policies.served(), listeners, clock, ticker));
-        cluster.join(registry);
-        policies.onServed(registry::serve, registry::unserve);
+        registry = lifecycle.register(
+                Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
+        cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
         readiness = new Readiness(serving, cluster, forwarding, registry, sweeper);

@@ -11,9 +11,11 @@ import io.rollcall.server.ops.reload.SimulatedHangUp;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.transport.DirectMemory;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
@@ -67,6 +69,31 @@ public final class EmbeddedGateway {
     /** Checks all leases, and waits until the resulting changes are committed or have failed. */
     public void sweepLeases() {
         gateway.sweepLeases().join();
+    }
+
+    /**
+     * Simulates a hanging disk. Until the result is closed, every transaction of {@code audit.db} blocks, because
+     * another thread holds the database's monitor.
+     */
+    public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
+        Object database = field(field(gateway, "audit"), "ownDatabase");
+        CompletableFuture<Void> hasStarted = new CompletableFuture<>();
+        CompletableFuture<Void> hasEnded = new CompletableFuture<>();
+        Runnable hang = () -> {
+            synchronized (database) {
+                hasStarted.complete(null);
+                hasEnded.join();
+            }
+        };
+        new Thread(hang, "hanging-disk").start();
+        hasStarted.join();
+        return () -> hasEnded.complete(null);
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 
     public void close() throws IOException {

@@ -18,6 +18,7 @@ import io.rollcall.server.auth.grpc.IdentityInterceptor;
 import io.rollcall.server.cluster.forward.ForwardedCallerInterceptor;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.OwnerRevisionInterceptor;
+import io.rollcall.server.cluster.forward.ServedNamespaceInterceptor;
 import io.rollcall.server.error.RefusalInterceptor;
 import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusalThrottle;
@@ -71,6 +72,7 @@ public final class Interceptors {
         add(new IdentityInterceptor(authenticator, permissions::credentials), NODE_PORT);
         forwarding.authenticatePeers().ifPresent(step -> add(step, PEER_PORT));
         add(new ForwardedCallerInterceptor(), FORWARDED_WRITES);
+        add(new ServedNamespaceInterceptor(registry), FORWARDED_WRITES);
         add(new AccessInterceptor(permissions), NODE_PORT, FORWARDED_WRITES);
         add(admission, NODE_PORT, FORWARDED_WRITES);
         add(new StandardServicesInterceptor(), STANDARD_SERVICES);

@@ -56,6 +56,7 @@ public final class Audit implements AutoCloseable {
     private static final Duration FLUSH_PERIOD = Duration.ofMillis(100);
     private static final Duration RETENTION_PERIOD = Duration.ofSeconds(1);
     private static final Duration CHECKPOINT_PERIOD = Duration.ofMinutes(5);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final AuditRateLimiter limiter;
@@ -68,6 +69,7 @@ public final class Audit implements AutoCloseable {
     private final RosterAudit roster;
     private final Clock clock;
     private final SharedTimer writer = new SharedTimer("audit-writer");
+    private final SharedTimer changeWriter = new SharedTimer("audit-changes");
     private final SharedTimer maintenance = new SharedTimer("audit-maintenance");
 
     /** The database that this class has opened and must close, or null if the database is the embedded store's. */
@@ -201,6 +203,11 @@ public final class Audit implements AutoCloseable {
         return changes;
     }
 
+    /** Like {@link #changes}, but a write that takes more than five seconds fails, and marks the log as unwritable. */
+    public AuditSink timeLimitedChanges() {
+        return new TimeLimitedAuditSink(changes, changeWriter, WRITE_TIMEOUT, trail::failed);
+    }
+
     /** Returns the listener that records when the gateway starts and stops serving a namespace. */
     public RegistryListener namespaces() {
         return changes;
@@ -240,6 +247,11 @@ public final class Audit implements AutoCloseable {
      */
     public boolean isWritable() {
         return trail.isWritable();
+    }
+
+    /** Returns the number of writes that have failed since startup. Never blocks. */
+    public long failures() {
+        return trail.failures();
     }
 
     /**
@@ -287,9 +299,11 @@ public final class Audit implements AutoCloseable {
         retention.stop();
         // Do not interrupt the threads, because an interrupt would make a running disk flush fail.
         writer.shutdown();
+        changeWriter.shutdown();
         maintenance.shutdown();
         try {
             awaitTermination(writer);
+            awaitTermination(changeWriter);
             awaitTermination(maintenance);
             trail.flush();
             changes.finishSummaries();

@@ -62,6 +62,7 @@ public final class AuditTrail {
     private final BlockingQueue<AuditEvent> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private final BlockingQueue<AuditEvent> guaranteed = new LinkedBlockingQueue<>();
     private final LongAdder lost = new LongAdder();
+    private final LongAdder failures = new LongAdder();
 
     /** The lock is fair, so that the registry's writer waits for at most one transaction of a long flush. */
     private final Lock lock = new ReentrantLock(true);
@@ -298,7 +299,9 @@ public final class AuditTrail {
         return tables;
     }
 
-    private synchronized void failed(Exception e) {
+    /** Marks the log as unwritable until the next write succeeds. */
+    synchronized void failed(Exception e) {
+        failures.increment();
         failedAt = clock.instant();
         if (failingSince == null) {
             failingSince = failedAt;
@@ -335,6 +338,11 @@ public final class AuditTrail {
     /** See {@link Audit#lost}. */
     long lost() {
         return lost.sum();
+    }
+
+    /** See {@link Audit#failures}. */
+    long failures() {
+        return failures.sum();
     }
 
     /** Returns whether the last write succeeded. Never blocks. */

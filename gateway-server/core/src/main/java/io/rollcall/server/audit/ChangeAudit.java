@@ -14,12 +14,12 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Records the registry's changes in the audit log. The embedded store commits a change and its record in one
@@ -34,8 +34,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * can recognize such a change by its revision. The next owner writes a {@code namespace-opened} record with the last
  * committed revision, and the uncommitted change has a higher one.
  *
- * <p>Changes are reported to this class on the registry's writer thread. The opening or closing of a namespace is
- * reported on the thread that opens or closes the namespace.
+ * <p>Changes are reported to this class on the registry's writer thread, or on the thread of a
+ * {@link TimeLimitedAuditSink}. The opening or closing of a namespace is reported on the thread that opens or closes
+ * the namespace.
  */
 final class ChangeAudit implements AuditSink, RegistryListener {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
@@ -52,7 +53,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     private List<AuditEvent> staged = List.of();
 
     /** The records of the latest commit to another store, by namespace. */
-    private final Map<String, SeqRange> uncommitted = new LinkedHashMap<>();
+    private final Map<String, SeqRange> uncommitted = new ConcurrentSkipListMap<>();
 
     /**
      * The repeated node registrations that are part of the current commit but have no record of their own. If the

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
+import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.liveness.Leases;
@@ -11,6 +12,7 @@ import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import java.io.IOException;
@@ -67,6 +69,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
 
     Audit audit();
 
+    /** Returns the sink that records the registry's changes in the audit log. */
+    default AuditSink auditSink() {
+        return audit().changes();
+    }
+
     RegistryStore registryStore();
 
     /** Returns the store of accounts, certificate blocks and quota overrides. */
@@ -76,11 +83,12 @@ public interface Cluster extends Reloadable, AutoCloseable {
     boolean isDurable();
 
     /**
-     * Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces.
+     * Starts to acquire namespaces for the registry, and to update the namespaces that the registry serves when the
+     * trust policies change. Waits up to 10 seconds until some gateway owns namespaces.
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */
-    void join(Registry registry);
+    void join(Registry registry, TrustPolicies policies);
 
     /**
      * Creates the means to reach the owners of the namespaces that this gateway does not own.

@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
+import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
 import io.rollcall.server.cluster.membership.AbsentGateways;
@@ -18,6 +19,7 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Roster;
+import io.rollcall.server.cluster.membership.WriteHealth;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
 import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.cluster.ownership.SlotRules;
@@ -35,6 +37,7 @@ import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
@@ -70,6 +73,7 @@ final class EtcdCluster implements Cluster {
     private final EtcdStore store;
     private final EtcdConsoleStore consoleStore;
     private final MemberPublisher publisher;
+    private final FitnessReporter fitness;
     private final OwnershipLoop loop;
     private final PeerDirectory peers;
     private final AddressConflicts conflicts;
@@ -121,6 +125,9 @@ final class EtcdCluster implements Cluster {
         resources.register(consoleStore::close);
 
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
+        UnfitOwnerAlarm unfitOwners = new UnfitOwnerAlarm(membership, slots, alarms, ticker);
+        fitness =
+                new FitnessReporter(membership, publisher, audit, new WriteHealth(ticker), unfitOwners, ownershipTimer);
         configure(config);
         audit.roster().joined(self, store.registryId());
         Roster roster = new Roster(etcd, keys, self, config.get(Setting.AUDIT_RETENTION), clock, audit.roster());
@@ -172,6 +179,11 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
+    public AuditSink auditSink() {
+        return audit.timeLimitedChanges();
+    }
+
+    @Override
     public RegistryStore registryStore() {
         return store;
     }
@@ -187,8 +199,9 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public void join(Registry registry) {
+    public void join(Registry registry, TrustPolicies policies) {
         conflicts.checkStart(config, peers.host());
+        fitness.start(registry, policies);
         freshnessMonitor.start();
         maintenance.start();
         loop.join(registry);
@@ -242,6 +255,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void configure(GatewayConfig changed) {
+        fitness.configure(changed);
         publisher.reportSettings(config.clusterWideSettings(changed));
     }
 

@@ -5,6 +5,7 @@ import com.google.common.io.Closer;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
+import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.LocalNetwork;
@@ -79,7 +80,9 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public void join(Registry registry) {}
+    public void join(Registry registry, TrustPolicies policies) {
+        policies.onServed(registry::serve, registry::unserve);
+    }
 
     @Override
     public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {

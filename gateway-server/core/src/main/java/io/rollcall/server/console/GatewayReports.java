@@ -144,6 +144,7 @@ public final class GatewayReports implements ConsoleReports {
                 member.version(),
                 member.since(),
                 status.namespacesOf(member.id()),
+                status.problemOf(member),
                 member.id().equals(status.self()),
                 state == GatewayState.RUNNING ? OptionalLong.of(member.behind()) : OptionalLong.empty(),
                 member.at());

@@ -121,7 +121,9 @@ public final class RegistryActions implements ConsoleActions, ActionHandler {
      */
     @Override
     public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
-        return act(registry.of(new NamespaceName(action.getNamespace())), action);
+        return act(
+                registry.find(new NamespaceName(action.getNamespace())).orElseThrow(NamespaceRegistry::notOwner),
+                action);
     }
 
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {

@@ -241,9 +241,12 @@ public final class Registry implements AutoCloseable {
 
     private void publishIfNewer(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
         if (state.revision() > namespace.state().revision()) {
-            namespace.publish(state);
-            if (served.containsKey(namespace.name())) {
-                listeners.forEach(listener -> listener.committed(namespace.name(), state, entries));
+            // Without the lock, the listeners could miss this state if the namespace is just starting to be served.
+            synchronized (this) {
+                namespace.publish(state);
+                if (served.containsKey(namespace.name())) {
+                    listeners.forEach(listener -> listener.committed(namespace.name(), state, entries));
+                }
             }
             namespace.completeWaiters();
         }

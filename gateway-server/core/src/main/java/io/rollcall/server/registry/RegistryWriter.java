@@ -145,7 +145,9 @@ final class RegistryWriter implements AutoCloseable {
             List<Optional<NamespaceRegistry>> woken = new ArrayList<>(List.of(first));
             ready.drainTo(woken, NAMESPACES_PER_BATCH - 1);
             write(woken.stream().flatMap(Optional::stream).toList());
-        } else if (inDoubt == null && !health.isWritable()) {
+        }
+        // A standby's writer is never idle while other gateways keep committing, but must also notice a recovery.
+        if (inDoubt == null && !health.isWritable() && (first == null || health.isProbeDue())) {
             ThreadHeartbeat.whileWaitingFor(DISK, this::probe);
         }
     }

@@ -21,10 +21,13 @@ public final class StoreHealth {
     /** The store is considered unwritable while a commit has been running for longer than this many nanoseconds. */
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
 
+    private static final long PROBE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Clock clock;
     private final Ticker ticker;
     private volatile @Nullable Failure failure;
     private volatile @Nullable Long attemptStartNanos;
+    private long failedAtNanos;
 
     /**
      * @param clock the wall clock, used only to display when a failure began
@@ -52,6 +55,11 @@ public final class StoreHealth {
         return Optional.ofNullable(failure);
     }
 
+    /** Returns whether the last failed attempt was long enough ago for a busy writer to check the store again. */
+    boolean isProbeDue() {
+        return ticker.read() - failedAtNanos >= PROBE_INTERVAL_NANOS;
+    }
+
     void attemptStarted() {
         attemptStartNanos = ticker.read();
     }
@@ -68,6 +76,7 @@ public final class StoreHealth {
     }
 
     void failed(Throwable e) {
+        failedAtNanos = ticker.read();
         attemptStartNanos = null;
         if (failure == null) {
             failure = new Failure(clock.instant(), String.valueOf(e.getMessage()));

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,6 +178,25 @@ class AuditOrderTest {
         injectedFailure = new IOException("disk full");
         assertRefused(Refusal.AUDIT_UNAVAILABLE, 1);
         assertStaysUnwritable(auditProbes);
+    }
+
+    /** The writer of a standby is never idle while other gateways keep committing. */
+    @Test
+    void aWriterThatIsNeverIdle_noticesThatTheAuditLogHasRecovered() throws IOException {
+        AtomicLong nanos = new AtomicLong();
+        SteppedRegistry busy = new SteppedRegistry(
+                new FakeRegistryStore(), new RecordingAuditSink(), List.of(ALPHA), List.of(), nanos::get);
+        NamespaceRegistry alpha = busy.registry().of(ALPHA);
+        injectedFailure = new IOException("disk full");
+        var unusedChange = alpha.submit(Registrations.command(1, 11));
+        busy.turn();
+        assertThat(busy.registry().storeHealth().isWritable()).isFalse();
+
+        injectedFailure = null;
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        var unusedRejection = alpha.submit(Registrations.report(1, 11, 7));
+        busy.turn();
+        assertThat(busy.registry().storeHealth().isWritable()).isTrue();
     }
 
     @Test

@@ -71,6 +71,11 @@ public final class InProcessGateway extends RunningGateway {
         gateway.sweepLeases();
     }
 
+    /** Blocks all writes to {@code audit.db}, as a hanging disk does, until the result is closed. */
+    public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
+        return gateway.hangAuditLog();
+    }
+
     @Override
     public List<String> log() {
         return log.lines();

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     version that does not publish this field
  * @param settings the settings that must match on all gateways, by name, or null if the gateway runs an older
  *     version that does not publish this field
+ * @param fitness the work that the gateway can do as an owner
  * @param reachability the peers that the gateway cannot reach
  * @param hasSteppedDown whether the gateway has stopped claiming slots (groups of namespaces) because it is
  *     partitioned from other gateways
@@ -41,6 +42,7 @@ public record Member(
         int format,
         Instant since,
         @Nullable Map<String, String> settings,
+        Fitness fitness,
         Reachability reachability,
         boolean hasSteppedDown,
         boolean isLeaving,
@@ -49,7 +51,8 @@ public record Member(
     private static final Row<Member> ROW = Row.acrossVersions("gateway", Member.class);
 
     public Member {
-        // Records written by earlier gateway versions have no reachability field.
+        // Records written by earlier gateway versions lack these fields.
+        fitness = Objects.requireNonNullElse(fitness, Fitness.UNKNOWN);
         reachability = Objects.requireNonNullElse(reachability, Reachability.FULL);
     }
 
@@ -62,6 +65,7 @@ public record Member(
         return previous == null
                 || isLeaving != previous.isLeaving
                 || hasSteppedDown != previous.hasSteppedDown
+                || !fitness.equals(previous.fitness)
                 || !reachability.equals(previous.reachability);
     }
 

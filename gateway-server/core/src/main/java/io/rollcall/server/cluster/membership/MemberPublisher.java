@@ -39,6 +39,7 @@ public final class MemberPublisher {
     private volatile @Nullable HostPort peerAddress;
     private volatile @Nullable String peerId;
     private volatile Map<String, String> settings = Map.of();
+    private volatile Fitness fitness = Fitness.UNKNOWN;
     private volatile Reachability reachability = Reachability.FULL;
     private volatile boolean isLeaving;
 
@@ -87,6 +88,11 @@ public final class MemberPublisher {
         return settings;
     }
 
+    /** Sets the work that this gateway can do as an owner. */
+    public void reportFitness(Fitness latest) {
+        fitness = latest;
+    }
+
     /** Sets the peers that this gateway cannot reach. */
     public void reportReachability(Reachability latest) {
         reachability = latest;
@@ -118,6 +124,7 @@ public final class MemberPublisher {
                 StoredFormat.newest(),
                 startedAt,
                 settings,
+                fitness,
                 reachability,
                 hasSteppedDown,
                 isLeaving,

@@ -36,7 +36,7 @@ public final class Membership implements KeyListener {
      *
      * @param lease the etcd lease to which the running gateway's keys are attached
      * @param since the monotonic time at which the running gateway's record was first seen. This time is reset when
-     *     that gateway becomes eligible to own namespaces again after a network partition.
+     *     that gateway becomes eligible to own namespaces again after a network partition, or can write again.
      */
     private record RunningGateway(Member gateway, long lease, long since) {}
 
@@ -165,6 +165,7 @@ public final class Membership implements KeyListener {
                         keys.gatewayId(value.getKey()),
                         new RunningGateway(published, value.getLease(), ticker.read()),
                         (known, now) -> known.gateway().hasSteppedDown()
+                                        || !known.gateway().fitness().canWrite()
                                 ? now
                                 : new RunningGateway(now.gateway(), now.lease(), known.since()));
             } catch (IOException e) {

@@ -1,15 +1,25 @@
 package io.rollcall.server.cluster.ownership;
 
+import io.rollcall.server.cluster.membership.Fitness;
+import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.namespace.NamespaceName;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Computes the preferred owner of each slot (a group of namespaces) from the set of running gateways. All gateways
- * compute the same result.
+ * Ranks the running gateways as owners of each slot (a group of namespaces). The gateways that can serve the most of a
+ * slot rank first ({@link Candidate}), and {@link Rendezvous} hashing orders those that are equally fit. All gateways
+ * read the same membership records, and therefore compute the same result.
  *
  * <p>If any gateway lacks a peer port, gateways cannot forward requests to each other, and nodes must connect to the
- * owner directly. In that case, a single gateway is the preferred owner of all slots. Not thread-safe.
+ * owner directly. In that case, all slots are ranked as one, so that a single gateway owns them. Not thread-safe.
  */
 final class SlotAssignment {
     /**
@@ -20,38 +30,98 @@ final class SlotAssignment {
 
     private final SlotRules rules;
     private final Membership gateways;
-    private Rendezvous cached;
+    private final ToIntFunction<NamespaceName> slotOf;
 
-    SlotAssignment(SlotRules rules, Membership gateways) {
+    private Map<String, Fitness> candidates = Map.of();
+    private boolean canForward;
+    /** For each slot, the candidates in order of preference. */
+    private List<List<Candidate>> rankings;
+
+    SlotAssignment(SlotRules rules, Membership gateways, ToIntFunction<NamespaceName> slotOf) {
         this.rules = rules;
         this.gateways = gateways;
-        this.cached = new Rendezvous(rules.slots(), List.of());
+        this.slotOf = slotOf;
+        this.rankings = Collections.nCopies(rules.slots(), List.of());
     }
 
-    /** Returns how long this gateway waits for higher-ranked gateways to claim a vacant slot. */
-    Duration waitBeforeClaiming(int slot) {
-        List<String> running = gateways.candidates(Duration.ZERO);
-        int rank = rendezvousFor(running)
-                .order(gateways.allHavePeerPorts() ? slot : 0)
-                .indexOf(gateways.self());
-        // The rank is negative if this gateway is not yet eligible to own slots. In that case, the gateway waits as if
-        // it ranked below all eligible gateways.
-        return DELAY_PER_RANK.multipliedBy(rank < 0 ? running.size() : rank);
-    }
-
-    /** Returns whether a slot that this gateway owns should be handed over to another gateway. */
-    boolean shouldHandOver(int slot) {
-        return gateways.allHavePeerPorts()
-                && rendezvousFor(gateways.candidates(rules.rebalanceDelay()))
-                                .order(slot)
-                                .indexOf(gateways.self())
-                        > 0;
-    }
-
-    private Rendezvous rendezvousFor(List<String> candidates) {
-        if (!cached.hasGateways(candidates)) {
-            cached = new Rendezvous(rules.slots(), candidates);
+    /** Ranks the gateways again if their membership records have changed. */
+    void update() {
+        List<String> ids = gateways.candidates(Duration.ZERO);
+        List<Member> members = gateways.all().stream()
+                .filter(member -> ids.contains(member.id()))
+                .toList();
+        Map<String, Fitness> latest = members.stream().collect(Collectors.toMap(Member::id, Member::fitness));
+        if (!latest.equals(candidates) || canForward != gateways.allHavePeerPorts()) {
+            candidates = latest;
+            canForward = gateways.allHavePeerPorts();
+            rankings = rank(members);
         }
-        return cached;
+    }
+
+    private List<List<Candidate>> rank(List<Member> members) {
+        Map<Integer, List<String>> namespaces = Fitness.servedByAny(members).stream()
+                .collect(Collectors.groupingBy(name -> canForward ? slotOf.applyAsInt(new NamespaceName(name)) : 0));
+        List<List<Candidate>> ranked = IntStream.range(0, canForward ? rules.slots() : 1)
+                .mapToObj(slot -> members.stream()
+                        .map(member ->
+                                Candidate.of(member.id(), member.fitness(), namespaces.getOrDefault(slot, List.of())))
+                        .sorted(Candidate.FITTEST_FIRST.thenComparing(Candidate::id, Rendezvous.order(slot)))
+                        .toList())
+                .toList();
+        return canForward ? ranked : Collections.nCopies(rules.slots(), ranked.get(0));
+    }
+
+    /**
+     * Returns how long this gateway waits for higher-ranked gateways to claim a vacant slot. A fitter gateway gets an
+     * additional lease TTL, so that a short delay at that gateway does not leave the slot with a worse owner.
+     */
+    Duration waitBeforeClaiming(int slot) {
+        // If this gateway is not yet eligible to own slots, it waits as if it ranked below all eligible gateways.
+        Duration wait = DELAY_PER_RANK.multipliedBy(rankedHigher(slot).size());
+        return hasFitterCandidate(slot) ? wait.plus(rules.ttl()) : wait;
+    }
+
+    /** Returns whether another gateway can serve more of the slot than this one. */
+    boolean hasFitterCandidate(int slot) {
+        return self(slot).filter(self -> preferred(slot).isFitterThan(self)).isPresent();
+    }
+
+    /** Returns whether this gateway should hand a slot over immediately, because another one can serve more of it. */
+    boolean shouldYield(int slot) {
+        return hasFitterCandidate(slot) && isReplaceable(slot);
+    }
+
+    /** Returns whether this gateway should hand a slot over to an equally fit gateway, in order to spread the load. */
+    boolean shouldRebalance(int slot) {
+        if (!canForward
+                || hasFitterCandidate(slot)
+                || !isReplaceable(slot)
+                || !preferred(slot).canWrite()) {
+            return false;
+        }
+        List<String> settled = gateways.candidates(rules.rebalanceDelay());
+        return rankedHigher(slot).stream().anyMatch(candidate -> settled.contains(candidate.id()));
+    }
+
+    private boolean isReplaceable(int slot) {
+        return self(slot).filter(self -> preferred(slot).canReplace(self)).isPresent();
+    }
+
+    private Candidate preferred(int slot) {
+        return rankings.get(slot).get(0);
+    }
+
+    private Optional<Candidate> self(int slot) {
+        return rankings.get(slot).stream().filter(this::isSelf).findFirst();
+    }
+
+    private List<Candidate> rankedHigher(int slot) {
+        return rankings.get(slot).stream()
+                .takeWhile(candidate -> !isSelf(candidate))
+                .toList();
+    }
+
+    private boolean isSelf(Candidate candidate) {
+        return candidate.id().equals(gateways.self());
     }
 }

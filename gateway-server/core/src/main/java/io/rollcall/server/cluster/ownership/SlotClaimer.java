@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>Gateway A starts first and claims all slots.
  * <li>Gateway B joins. After 30 s, A hands over the slots for which B is the preferred owner, one slot at a time.
+ * <li>B loads a namespace that A lacks. A hands over that namespace's slot immediately.
  * <li>A stops or crashes, and B claims the vacant slots.
  * </ol>
  *
@@ -83,6 +84,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
     private int handedOver = -1;
 
     private long nextRebalanceAt;
+    private long nextYieldAt;
     private int loggedCount;
     private long loggedAt;
 
@@ -103,11 +105,12 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         this.lease = lease;
         this.rules = rules;
         this.gateways = gateways;
-        this.assignment = new SlotAssignment(rules, gateways);
+        this.assignment = new SlotAssignment(rules, gateways, this::slotOf);
         this.partition = new PartialPartition(gateway);
         this.ticker = ticker;
         this.background = background;
         this.nextRebalanceAt = ticker.read();
+        this.nextYieldAt = nextRebalanceAt;
         this.slots = IntStream.range(0, rules.slots())
                 .mapToObj(slot -> new Slot(etcd, keys.slot(slot), gateway, lease, rules, background))
                 .toList();
@@ -183,7 +186,9 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         }
         release();
         if (isCandidate()) {
+            assignment.update();
             claim();
+            yieldToFitterGateways();
             rebalance();
         }
         logOwnedCount();
@@ -208,14 +213,30 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         List<Update> updates = new ArrayList<>();
         for (int slot = 0; slot < slots.size(); slot++) {
             if (slots.get(slot).owner().isEmpty()) {
-                slots.get(slot)
-                        .claimUpdate(now, assignment.waitBeforeClaiming(slot))
-                        .ifPresent(updates::add);
+                Optional<Update> update = slots.get(slot).claimUpdate(now, assignment.waitBeforeClaiming(slot));
+                update.ifPresent(updates::add);
+                if (update.isPresent() && assignment.hasFitterCandidate(slot)) {
+                    // The fitter gateway did not claim the slot, so another handover would only leave it vacant again.
+                    nextYieldAt = now + rules.rebalanceDelay().toNanos();
+                }
             }
         }
         // A successful write does not yet make this gateway the owner. Ownership begins when the etcd watch reports the
         // write.
         applyUpdates(updates);
+    }
+
+    /** Releases all the slots that another gateway can serve more of. */
+    private void yieldToFitterGateways() {
+        if (ticker.read() - nextYieldAt >= 0) {
+            List<Integer> yielded = all().stream()
+                    .filter(slot -> token(slot) != 0 && assignment.shouldYield(slot))
+                    .toList();
+            if (!yielded.isEmpty()) {
+                log.info("handing over {} slots, because another gateway can serve more of them", yielded.size());
+                var unused = handOver(yielded);
+            }
+        }
     }
 
     /**
@@ -237,7 +258,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         }
         if (now - nextRebalanceAt >= 0) {
             IntStream.range(0, slots.size())
-                    .filter(slot -> token(slot) != 0 && assignment.shouldHandOver(slot))
+                    .filter(slot -> token(slot) != 0 && assignment.shouldRebalance(slot))
                     .findFirst()
                     .ifPresent(slot -> {
                         handedOver = slot;

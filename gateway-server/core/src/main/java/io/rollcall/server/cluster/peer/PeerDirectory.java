@@ -39,7 +39,11 @@ public record PeerDirectory(
 
     @Override
     public Optional<PeerAddress> ownerOf(NamespaceName namespace) {
-        return peer(slots.owner(namespace));
+        String owner = slots.owner(namespace);
+        return membership
+                .findPeer(owner)
+                .filter(member -> member.fitness().serves(namespace.value()))
+                .flatMap(member -> peer(owner));
     }
 
     @Override

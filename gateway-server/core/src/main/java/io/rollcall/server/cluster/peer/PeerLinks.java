@@ -36,7 +36,7 @@ public final class PeerLinks implements AutoCloseable {
 
     /** This gateway's view of which gateways are running and which one owns each namespace. */
     public interface Peers {
-        /** Returns the owner of a namespace, or empty if the owner is unknown or is this gateway. */
+        /** Returns the owner of a namespace, or empty if the owner is unknown, is this gateway or does not serve it. */
         Optional<PeerAddress> ownerOf(NamespaceName namespace);
 
         /** Returns the other gateways that accept connections from peers. */

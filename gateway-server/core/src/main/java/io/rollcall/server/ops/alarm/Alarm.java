@@ -70,6 +70,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         REVOCATION_LIST,
         /**
          * The audit log cannot be written. Writes and console actions are refused, while reads and heartbeats continue.
+         * In a gateway cluster, other gateways take over this gateway's namespaces.
          */
         AUDIT_LOG,
         /**
@@ -127,6 +128,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * minutes. Start that gateway, or dismiss it on the console's Gateways page.
          */
         GATEWAY_MISSING,
+        /**
+         * A namespace's owner lacks its configuration or trust files, and no other gateway can take over without
+         * interrupting another namespace. The namespace's writes and heartbeats are refused.
+         */
+        UNFIT_OWNER,
         /**
          * Another gateway is unreachable or refuses connections from this gateway. This gateway refuses heartbeats and
          * writes for the namespaces that the other gateway owns.

@@ -38,11 +38,14 @@ public final class Readiness {
     }
 
     /**
-     * Returns whether the gateway is serving, is in contact with its cluster, and can write to its store. This is the
-     * result of {@code /readyz}.
+     * Returns whether the gateway is serving, is in contact with its cluster, and can write to its store and its
+     * audit log. This is the result of {@code /readyz}.
      */
     public boolean isReady() {
-        return isServing() && !cluster.isIsolated() && registry.storeHealth().isWritable();
+        return isServing()
+                && !cluster.isIsolated()
+                && registry.storeHealth().isWritable()
+                && cluster.audit().isWritable();
     }
 
     /** Returns whether this gateway can apply the namespace's writes, or can forward them to the owner. */

@@ -41,6 +41,7 @@ class MembershipTest {
                 format,
                 Instant.EPOCH,
                 settings,
+                Fitness.UNKNOWN,
                 Reachability.FULL,
                 false,
                 isLeaving,
@@ -71,6 +72,7 @@ class MembershipTest {
             assertThat(found.nodes()).isEqualTo("b:8090");
             assertThat(found.isLeaving()).isFalse();
             assertThat(found.settings()).isNull();
+            assertThat(found.fitness()).isEqualTo(Fitness.UNKNOWN);
             assertThat(found.reachability()).isEqualTo(Reachability.FULL);
         });
         assertThat(gateways.differingSettings(Map.of("node-timeout", "1m"))).isEmpty();

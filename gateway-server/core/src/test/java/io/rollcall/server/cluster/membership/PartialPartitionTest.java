@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <li>{@code a!b}: gateway {@code a} has the certificate of {@code b} on its revocation list.
  * <li>{@code ends:a}: gateway {@code a} is shutting down.
  * <li>{@code down:a}: gateway {@code a} has already stepped down.
+ * <li>{@code full:a}: gateway {@code a} cannot write its audit log.
+ * <li>{@code old:a}: gateway {@code a} runs a version that publishes no fitness.
  * </ul>
  */
 class PartialPartitionTest {
@@ -44,6 +46,8 @@ class PartialPartitionTest {
             the unreachable peer has exited,       b,    b>a,             ''
             the unreachable peer is shutting down, ab,   b>a ends:a,      ''
             a stepped-down gateway stays down,     ab,   a>b down:a,      a
+            a full disk outweighs age,             ab,   a>b full:a,      a
+            an old version ignores a full disk,    ab,   a>b full:a old:b, b
             a gateway cannot reach itself,         a,    a>a,             ''
             """)
     void gatewaysStepDown_untilTheOthersReachEachOther(String name, String ids, String reports, String expected) {
@@ -87,6 +91,9 @@ class PartialPartitionTest {
                         StoredFormat.FIRST,
                         Instant.ofEpochSecond(ids.indexOf(id)),
                         null,
+                        reports.contains("old:" + id)
+                                ? Fitness.UNKNOWN
+                                : new Fitness(Set.of(), Set.of(), !reports.contains("full:" + id)),
                         new Reachability(addresses(reports, id + ">"), addresses(reports, id + "!")),
                         reports.contains("down:" + id),
                         reports.contains("ends:" + id),

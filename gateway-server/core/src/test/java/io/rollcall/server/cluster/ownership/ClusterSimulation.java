@@ -77,6 +77,7 @@ import org.jspecify.annotations.Nullable;
  * <li>etcd leases expire early, and etcd temporarily loses its quorum.
  * <li>Watches lag, deliver duplicates and miss compacted events.
  * <li>Gateways crash, shut down, pause, or are partitioned in the middle of a commit. Their clocks drift by up to 1%.
+ * <li>Gateways lack the namespace, or their disk is full or hangs ({@link SimulatedFitness}).
  * <li>Credentials are revoked while a call is waiting at a gateway.
  * <li>An owner's report of the time since each node's last heartbeat (a "digest") arrives late.
  * </ul>
@@ -100,6 +101,7 @@ final class ClusterSimulation {
     private static final Duration NO_OWNER_TIMEOUT = TTL.plusSeconds(2);
     private static final int GATEWAYS = 3;
     private static final int NODES = 5;
+    private static final int MAX_RECOVERY_STEPS = 1_000;
     private static final int MAX_REPORTED_EVENTS = 60;
 
     private final Random random;
@@ -124,6 +126,7 @@ final class ClusterSimulation {
     private int takeovers;
     private @Nullable GuaranteeViolation violation;
     private boolean isConverging;
+    private boolean isSweeping = true;
 
     /** @param by the id of the gateway that committed the entry */
     private record Committed(LogEntry entry, String by) {}
@@ -207,6 +210,9 @@ final class ClusterSimulation {
         }
         // Clients stop sending requests now, so only requests that are already in flight can cause changes.
         isConverging = true;
+        requireProgressDespiteUnfitGateways();
+        Arrays.stream(gateways).forEach(gateway -> gateway.fitness.repair());
+        isSweeping = false;
         for (int i = 0; i < 100; i++) {
             step(false);
         }
@@ -224,6 +230,34 @@ final class ClusterSimulation {
             throw violation;
         }
         return takeovers;
+    }
+
+    /** Checks that a write succeeds and that all idle nodes then expire, provided that one gateway is fit. */
+    private void requireProgressDespiteUnfitGateways() {
+        List<Gateway> fit = Arrays.stream(gateways)
+                .filter(gateway -> gateway.fitness.isFit())
+                .toList();
+        if (fit.isEmpty() || fit.size() == GATEWAYS) {
+            return;
+        }
+        Gateway edge = fit.get(0);
+        long before = truth.isEmpty() ? 0 : truth.lastKey();
+        CompletableFuture<?> write = CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
+        for (int i = 0; i < MAX_RECOVERY_STEPS; i++) {
+            step(false);
+            if (edge.process == null) {
+                continue;
+            }
+            NamespaceState state = edge.process.registry.registry().of(ALPHA).state();
+            if (write.isCompletedExceptionally()) {
+                write = clients[0].registerAgain(edge.process);
+            } else if (write.isDone()
+                    && state.revision() > before
+                    && state.nodes().values().stream().noneMatch(Node::isLive)) {
+                return;
+            }
+        }
+        require(false, "although " + edge + " is fit, writes fail or dead nodes do not expire");
     }
 
     private void requireAudited(long revision, String by) {
@@ -289,6 +323,8 @@ final class ClusterSimulation {
             victim.peersUnreachableUntil = now + random.nextInt(120) * STEP;
             logEvent(victim + " reports that it reaches no peer for " + (victim.peersUnreachableUntil - now) / MILLI
                     + " ms");
+        } else if (chance(0.005)) {
+            logEvent(victim + " has the defect " + victim.fitness.change(random));
         }
     }
 
@@ -353,6 +389,7 @@ final class ClusterSimulation {
         private final String id;
         private final double clockRate;
         private final Set<Long> auditLog = new TreeSet<>();
+        private final SimulatedFitness fitness = new SimulatedFitness();
         private @Nullable Process process;
         private long pausedUntil;
         private long partitionedUntil;
@@ -401,8 +438,8 @@ final class ClusterSimulation {
                         Runnable::run);
                 cluster.publisher.advertise(id, id);
                 cluster.publisher.advertisePeerPort(new HostPort(id, 1), id);
-                registry =
-                        new SteppedRegistry(cluster.store, this, List.of(ALPHA), List.of(leases, this), Gateway.this);
+                registry = new SteppedRegistry(
+                        cluster.store, fitness.onDisk(this), List.of(ALPHA), List.of(leases, this), Gateway.this);
                 exposedRevision = registry.registry().of(ALPHA).state().revision();
                 sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this);
             }
@@ -446,11 +483,12 @@ final class ClusterSimulation {
             /** Returns the process that this gateway considers the owner, if that process is reachable. */
             Optional<Process> owner() {
                 if (registry.registry().of(ALPHA).isOwner()) {
-                    return Optional.of(this);
+                    return Optional.of(this).filter(self -> fitness.hasNamespace());
                 }
                 String ownerId = cluster.slots.owner(ALPHA);
                 return Arrays.stream(gateways)
                         .filter(gateway -> gateway.id.equals(ownerId) && gateway.isReachable() && !gateway.isBusy)
+                        .filter(gateway -> gateway.fitness.hasNamespace())
                         .map(gateway -> gateway.process)
                         .filter(Objects::nonNull)
                         .findFirst();
@@ -624,13 +662,14 @@ final class ClusterSimulation {
                 Process running = process;
                 running.connection.deliver();
                 running.cluster.publisher.reportReachability(reachability());
+                running.cluster.publisher.reportFitness(fitness.report(ALPHA));
                 running.cluster.tick();
                 running.registry.turn();
                 running.retryPolicy.runDueRetries();
                 if (running == process && chance(0.1)) {
                     running.exchangeDigests();
                 }
-                if (!isConverging) {
+                if (isSweeping && fitness.hasNamespace()) {
                     running.sweeper.sweep();
                 }
             } catch (Killed | IOException e) {
@@ -904,6 +943,11 @@ final class ClusterSimulation {
             if (pending != null) {
                 checkReply(pending);
             }
+        }
+
+        CompletableFuture<?> registerAgain(Gateway.Process edge) {
+            revokedUntil = 0;
+            return change(edge, Registrations.command(node, ++incarnation));
         }
 
         private <R> CompletableFuture<R> change(Gateway.Process edge, Command<R> command) {

@@ -7,11 +7,13 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.Reachability;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.store.etcd.CommitFence;
 import io.rollcall.server.store.etcd.EtcdKeys;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,11 @@ class SlotClaimerTest {
      */
     private static final Duration CREDIT = Duration.ofMillis(3_060);
 
+    /** A namespace that has the same slot as "alpha". */
+    private static final String NEIGHBOR = "tenant-48";
+
+    private static final Duration MOMENT = Duration.ofSeconds(1);
+
     private final ReliableEtcd etcd = new ReliableEtcd();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final List<Gateway> running = new ArrayList<>();
@@ -62,6 +70,7 @@ class SlotClaimerTest {
         private final Map<Integer, Ownership> owned = new TreeMap<>();
         private final MemberPublisher publisher;
         private long next;
+        private boolean isClaiming = true;
 
         /** @param peers the address of the gateway's peer port, or null if the gateway has no peer port */
         Gateway(String id, String peers) throws IOException {
@@ -86,7 +95,11 @@ class SlotClaimerTest {
         }
 
         void step() throws IOException {
-            slots.tick();
+            if (isClaiming) {
+                slots.tick();
+            } else {
+                assertThat(lease.tick()).isTrue();
+            }
             publisher.publish(slots.hasSteppedDown(), next - 1);
             deliverEvents();
         }
@@ -97,6 +110,19 @@ class SlotClaimerTest {
                 membership.changed(event);
                 slots.changed(event);
             }
+        }
+
+        Gateway serving(String... namespaces) {
+            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), true));
+            return this;
+        }
+
+        void unableToWrite(String... namespaces) {
+            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), false));
+        }
+
+        int slotOf(String namespace) {
+            return slots.slotOf(new NamespaceName(namespace));
         }
 
         void leave() {
@@ -147,10 +173,9 @@ class SlotClaimerTest {
 
     /** Returns the slots that rendezvous hashing assigns to a gateway. */
     private static Set<Integer> share(String gatewayId, List<String> gatewayIds) {
-        Rendezvous rendezvous = new Rendezvous(RULES.slots(), gatewayIds);
         Set<Integer> share = new HashSet<>();
         for (int slot = 0; slot < RULES.slots(); slot++) {
-            if (rendezvous.order(slot).get(0).equals(gatewayId)) {
+            if (Collections.min(gatewayIds, Rendezvous.order(slot)).equals(gatewayId)) {
                 share.add(slot);
             }
         }
@@ -269,6 +294,134 @@ class SlotClaimerTest {
         advance(Duration.ofSeconds(4));
 
         assertThat(List.of(second.owned.size(), third.owned.size())).containsExactlyInAnyOrder(0, RULES.slots());
+    }
+
+    /** Asserts that no slot changes its owner, even briefly, for several times the rebalance delay. */
+    private void assertStable() throws IOException {
+        List<Map<Integer, Ownership>> before =
+                running.stream().map(gateway -> Map.copyOf(gateway.owned)).toList();
+        advance(Duration.ofSeconds(40));
+        assertThat(running.stream().map(gateway -> gateway.owned)).containsExactlyElementsOf(before);
+    }
+
+    @Test
+    void aNewNamespace_movesImmediatelyToTheFirstGatewayThatLoadsIt_andStaysThere() throws IOException {
+        Gateway first = new Gateway("a", "a:1").serving();
+        advance(Duration.ofSeconds(5));
+        Gateway second = new Gateway("b", "b:1").serving("alpha");
+        advance(MOMENT);
+        assertThat(second.owned).containsOnlyKeys(first.slotOf("alpha"));
+        assertThat(second.credits()).containsExactly(Duration.ZERO);
+
+        advance(Duration.ofSeconds(20));
+        second.serving();
+        first.serving("alpha");
+        advance(MOMENT);
+        assertThat(first.owned).containsKey(first.slotOf("alpha"));
+        assertStable();
+    }
+
+    @Test
+    void withoutPeerPorts_allSlotsMoveTogether_andRemovingTheNamespaceMovesNothingBack() throws IOException {
+        Gateway first = new Gateway("a", null).serving("alpha");
+        advance(Duration.ofSeconds(5));
+        Gateway second = new Gateway("b", null).serving("alpha");
+        assertStable();
+
+        first.serving();
+        advance(MOMENT);
+        assertThat(second.owned).hasSize(RULES.slots());
+        second.serving();
+        assertStable();
+    }
+
+    @Test
+    void i4_aSlot_neverMovesToAGatewayThatLacksOneOfItsWorkingNamespaces() throws IOException {
+        Gateway first = new Gateway("a", null).serving("alpha");
+        advance(Duration.ofSeconds(5));
+        new Gateway("b", null).serving("beta", "gamma");
+        assertStable();
+        assertThat(first.owned).hasSize(RULES.slots());
+    }
+
+    @Test
+    void i4_rebalancing_neverTradesOneNamespaceForAnother() throws IOException {
+        for (List<String> ids : List.of(List.of("a", "b"), List.of("b", "a"))) {
+            Gateway first = new Gateway(ids.get(0), "x:1").serving("alpha");
+            advance(Duration.ofSeconds(5));
+            Ownership before = first.owned.get(first.slotOf(NEIGHBOR));
+            Gateway second = new Gateway(ids.get(1), "y:1").serving(NEIGHBOR);
+            advance(Duration.ofSeconds(40));
+            assertThat(first.owned).containsEntry(first.slotOf("alpha"), before);
+            first.close();
+            second.close();
+        }
+    }
+
+    @Test
+    void aGatewayOfTheOlderVersion_isAssumedToServeEverything() throws IOException {
+        Gateway first = new Gateway("a", "a:1").serving("alpha");
+        advance(Duration.ofSeconds(5));
+        Gateway older = new Gateway("b", "b:1");
+        advance(MOMENT);
+        assertThat(older.owned).isEmpty();
+
+        first.unableToWrite("alpha");
+        advance(MOMENT);
+        assertThat(older.owned).hasSize(RULES.slots());
+    }
+
+    @Test
+    void aGatewayThatCannotWrite_handsOverImmediately_andLaterWaitsForItsShareLikeANewOne() throws IOException {
+        Gateway first = new Gateway("a", "a:1").serving("alpha", NEIGHBOR);
+        Gateway second = new Gateway("b", "b:1").serving("alpha");
+        advance(Duration.ofSeconds(30));
+        first.unableToWrite("alpha", NEIGHBOR);
+        advance(MOMENT);
+        assertThat(second.owned).hasSize(RULES.slots());
+        assertStable();
+
+        second.serving("alpha", NEIGHBOR);
+        first.serving("alpha", NEIGHBOR);
+        advance(Duration.ofSeconds(11));
+        assertThat(first.owned).isEmpty();
+        advance(Duration.ofSeconds(10));
+        assertThat(first.owned.keySet()).isEqualTo(share("a", List.of("a", "b")));
+    }
+
+    @Test
+    void aGatewayThatCannotWrite_keepsTheSlotsWhoseHeartbeatsNoFitGatewayWouldAccept() throws IOException {
+        Gateway first = new Gateway("a", "a:1").serving("alpha");
+        advance(Duration.ofSeconds(5));
+        Gateway second = new Gateway("b", "b:1");
+        first.unableToWrite("alpha");
+        second.unableToWrite("alpha");
+        assertStable();
+
+        second.serving();
+        advance(MOMENT);
+        assertThat(first.owned).containsOnlyKeys(first.slotOf("alpha"));
+    }
+
+    @Test
+    void ifAFitterGatewayDoesNotClaimTheSlots_theOwnerTakesThemBack_andPausesBeforeItTriesAgain() throws IOException {
+        Gateway first = new Gateway("a", "a:1").serving("alpha");
+        advance(Duration.ofSeconds(5));
+        Gateway stuck = new Gateway("b", "b:1").serving("alpha");
+        stuck.isClaiming = false;
+        first.unableToWrite("alpha");
+        advance(Duration.ofSeconds(2));
+        assertThat(first.owned)
+                .as("a fitter gateway gets a lease TTL to claim the slots")
+                .isEmpty();
+        advance(Duration.ofSeconds(2));
+        Map<Integer, Ownership> takenBack = Map.copyOf(first.owned);
+        advance(Duration.ofSeconds(8));
+        assertThat(first.owned).hasSize(RULES.slots()).isEqualTo(takenBack);
+
+        stuck.isClaiming = true;
+        advance(Duration.ofSeconds(5));
+        assertThat(stuck.owned).hasSize(RULES.slots());
     }
 
     @Test

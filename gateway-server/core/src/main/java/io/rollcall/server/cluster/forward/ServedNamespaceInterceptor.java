@@ -1,0 +1,30 @@
+package io.rollcall.server.cluster.forward;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+
+/**
+ * Refuses a forwarded write with {@code NOT_OWNER} if this gateway does not serve the caller's namespace. The
+ * forwarding gateway then retries the write until the namespace's slot has moved to a gateway that serves it.
+ */
+public final class ServedNamespaceInterceptor implements ServerInterceptor {
+    private final Registry registry;
+
+    public ServedNamespaceInterceptor(Registry registry) {
+        this.registry = registry;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (registry.find(CurrentCall.caller().namespace()).isEmpty()) {
+            throw NamespaceRegistry.notOwner();
+        }
+        return next.startCall(call, headers);
+    }
+}

@@ -1,0 +1,40 @@
+package io.rollcall.server.cluster.membership;
+
+import java.util.Collection;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work that a gateway can do as an owner, which the gateway publishes in its {@link Member} record. The names of
+ * this record's components are stored in etcd as JSON field names, so they must not change.
+ *
+ * @param namespaces the namespaces whose writes and leases the gateway can handle, or null if they are unknown
+ * @param untrusted the configured namespaces whose callers the gateway cannot authenticate, because it has not loaded
+ *     their trust files. The gateway may still serve such a namespace for other gateways.
+ * @param canWrite false while the gateway cannot write its audit log, and therefore refuses all changes
+ */
+public record Fitness(@Nullable Set<String> namespaces, Set<String> untrusted, boolean canWrite) {
+    /** The fitness of an older gateway version, which publishes none. Such a gateway is assumed to serve everything. */
+    public static final Fitness UNKNOWN = new Fitness(null, Set.of(), true);
+
+    /** Returns the namespaces that at least one of the gateways reports as served. */
+    public static SortedSet<String> servedByAny(Collection<Member> gateways) {
+        return gateways.stream()
+                .flatMap(gateway -> Stream.ofNullable(gateway.fitness().namespaces))
+                .flatMap(Set::stream)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public boolean serves(String namespace) {
+        return namespaces == null || namespaces.contains(namespace);
+    }
+
+    /** Returns whether the gateway accepts calls from the namespace's nodes. */
+    public boolean authenticates(String namespace) {
+        return serves(namespace) && !untrusted.contains(namespace);
+    }
+}

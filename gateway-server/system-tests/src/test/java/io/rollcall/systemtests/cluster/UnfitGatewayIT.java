@@ -1,0 +1,252 @@
+package io.rollcall.systemtests.cluster;
+
+import static io.rollcall.systemtests.cluster.GatewayPair.LONG_LEASE;
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
+import static io.rollcall.systemtests.harness.NodeCalls.listed;
+import static io.rollcall.systemtests.harness.NodeCalls.node;
+import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static io.rollcall.systemtests.harness.NodeCalls.reportLeader;
+import static io.rollcall.systemtests.harness.NodeCalls.stub;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.systemtests.harness.Script;
+import io.rollcall.systemtests.harness.SmallDisk;
+import io.rollcall.systemtests.harness.TenantFiles;
+import io.rollcall.v1.GetLeaderRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that a gateway on a real etcd owns only what it can serve. Gateway A starts first and claims all slots. The
+ * etcd lease is so long that no slot moves because of rebalancing or an expired lease.
+ */
+class UnfitGatewayIT {
+    private static final String PEER_PORT = "--peer-port=0";
+
+    /** A namespace that has the same slot as alpha. */
+    private static final String NEIGHBOR = "tenant-48";
+
+    @TempDir
+    private Path dir;
+
+    private DevCerts certs;
+    private String complete;
+
+    @BeforeEach
+    void issueCertificates() throws IOException {
+        certs = DevCerts.in(dir.resolve("certs"));
+        certs.issue(NodeRange.parse("alpha:1-3"), NodeRange.parse(NEIGHBOR + ":1-1"));
+        complete = Files.readString(certs.configuration());
+    }
+
+    private String without(String namespace) {
+        return complete.replaceFirst("  " + namespace + ":\n(    .*\n)+", "");
+    }
+
+    private String withUnreadableCa(String namespace) {
+        return complete.replace(namespace + "/ca.pem", namespace + "/missing.pem");
+    }
+
+    private Path configure(String gateway, String yaml) throws IOException {
+        Path file = certs.dir().resolve(gateway + ".yaml");
+        TenantFiles.write(file, yaml);
+        return file;
+    }
+
+    private GatewayBuilder gateway(String name, String yaml, String... options) throws IOException {
+        return GatewayBuilder.in(dir.resolve(name))
+                .onEtcd()
+                .certs(certs)
+                .options(LONG_LEASE, "--config=" + configure(name, yaml))
+                .options(GatewayBuilder.NO_RATE_LIMITS)
+                .options(options);
+    }
+
+    private MemberChannel neighbor(RunningGateway gateway) throws IOException {
+        DevCredentials credentials = certs.namespace(NEIGHBOR).node(1);
+        return new MemberChannel(gateway, credentials.credential(), credentials.token());
+    }
+
+    private static void registerEventually(MemberChannel channel, int node, long incarnation) {
+        await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .untilAsserted(() -> register(channel, node, incarnation));
+    }
+
+    private static void awaitHealth(MemberChannel channel, ServingStatus expected) {
+        HealthCheckRequest request =
+                HealthCheckRequest.newBuilder().setService("GatewayService").build();
+        await().until(() ->
+                HealthGrpc.newBlockingStub(channel.channel()).check(request).getStatus() == expected);
+    }
+
+    private static void awaitOnGatewaysPage(RunningGateway at, RunningGateway first, String text) throws Exception {
+        ConsoleHttp console = new ConsoleHttp(at);
+        console.signIn("admin", first.consolePassword());
+        await().untilAsserted(() -> assertThat(console.page("/gateways")).contains(text));
+    }
+
+    @Test
+    void i4_aNamespaceThatTheOwnerLacks_worksThroughTheGatewayThatHasIt_andSoDoesItsNeighbor() throws Exception {
+        try (InProcessGateway a = gateway("a", without("alpha"), PEER_PORT).start();
+                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+                MemberChannel alpha = node(b, 1);
+                MemberChannel neighbor = neighbor(a)) {
+            assertThat(register(alpha, 1, 11).getIsBootstrap()).isTrue();
+            assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(register(neighbor, 1, 11).getIsBootstrap()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void withoutPeerPorts_allNamespacesMoveToTheFirstGatewayThatLoadsANewOne() throws Exception {
+        try (InProcessGateway a = gateway("a", without(NEIGHBOR)).start();
+                InProcessGateway b = gateway("b", without(NEIGHBOR)).start();
+                MemberChannel atA = node(a, 1);
+                MemberChannel atB = node(b, 1)) {
+            register(atA, 1, 11);
+            configure("b", complete);
+            b.sendSighup();
+
+            b.awaitTakeover(Instant.EPOCH);
+            try (MemberChannel neighbor = neighbor(b)) {
+                registerEventually(neighbor, 1, 11);
+            }
+            awaitHealth(atA, ServingStatus.NOT_SERVING);
+            assertThat(heartbeat(atB, 1, 11).getStatus()).isEqualTo("acknowledged");
+            awaitOnGatewaysPage(b, a, "Has no configuration for " + NEIGHBOR + ".");
+        }
+    }
+
+    @Test
+    void i4_anOwnerWithAnUnreadableCa_servesTheNamespaceForTheGatewayThatCanReadIt() throws Exception {
+        try (InProcessGateway a =
+                        gateway("a", withUnreadableCa("alpha"), PEER_PORT).start();
+                MemberChannel neighbor = neighbor(a)) {
+            AuditLines audit = new AuditLines(a.dataDir());
+            try (InProcessGateway b =
+                            gateway("b", withUnreadableCa(NEIGHBOR), PEER_PORT).start();
+                    MemberChannel alpha = node(b, 1);
+                    MemberChannel unverifiable = node(a, 2)) {
+                register(alpha, 1, 11);
+                assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
+                register(neighbor, 1, 11);
+                assertThatThrownBy(() -> register(unverifiable, 2, 22)).isInstanceOf(StatusRuntimeException.class);
+            }
+            // No gateway accepts alpha's heartbeats any more, so its nodes must not expire.
+            audit.await(
+                    "namespace-closed",
+                    record -> record.path("namespace").asText().equals("alpha"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void i4_ifNoGatewayHasBothNamespacesOfASlot_theOwnerKeepsIt_andAnAlarmNamesTheCause() throws Exception {
+        try (InProcessGateway a = gateway("a", without(NEIGHBOR), PEER_PORT).start();
+                InProcessGateway b = gateway("b", without("alpha"), PEER_PORT).start();
+                MemberChannel alpha = node(a, 1);
+                MemberChannel neighbor = neighbor(b)) {
+            b.awaitLogged("gateway " + a.target() + ", does not have it in its configuration");
+            register(alpha, 1, 11);
+            assertThat(b.ownedSlots()).isZero();
+
+            configure("b", complete);
+            b.sendSighup();
+            register(neighbor, 1, 11);
+            b.awaitLogged("alarm cleared (was: the namespace's owner");
+            assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aGatewayWithAFullDisk_handsOver_keepsForwarding_andTakesOverAgainAfterItRecovers() throws Exception {
+        try (SmallDisk disk = new SmallDisk(dir.resolve("a/data"), "8m");
+                InProcessGateway a = gateway("a", complete, PEER_PORT).start();
+                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+                MemberChannel leader = node(a, 1);
+                MemberChannel follower = node(a, 2)) {
+            register(leader, 1, 11);
+            reportLeader(leader, 1, 11, 3);
+            disk.fill();
+            // The first few records may still fit into blocks that are already allocated.
+            await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
+                register(follower, 2, System.nanoTime());
+                return b.ownedSlots() == RunningGateway.SLOTS;
+            });
+
+            assertForwardsButIsNotReady(a, follower);
+            awaitOnGatewaysPage(b, a, "Cannot write its audit log.");
+            await("the new owner to remove the dead leader").until(() -> {
+                b.elapse(Duration.ofSeconds(5));
+                heartbeat(follower, 2, 22);
+                return !stub(follower)
+                        .getLeader(GetLeaderRequest.getDefaultInstance())
+                        .hasLeader();
+            });
+
+            disk.free();
+            a.awaitReadiness(200);
+            Instant recovered = Instant.now();
+            b.shutDown();
+            a.awaitTakeover(recovered);
+            register(leader, 1, 12);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void d2_aGatewayWithAHangingDisk_handsOver_andLaterRetractsTheChangeThatTimedOut() throws Exception {
+        try (InProcessGateway a = gateway("a", complete, PEER_PORT).start();
+                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+                MemberChannel node1 = node(a, 1);
+                MemberChannel node2 = node(a, 2);
+                MemberChannel node3 = node(a, 3)) {
+            register(node1, 1, 11);
+            try (AutoCloseable hang = a.hangAuditLog()) {
+                assertThatThrownBy(() -> register(node3, 3, 33)).hasMessageContaining("audit log");
+                b.awaitTakeover(Instant.EPOCH);
+                assertForwardsButIsNotReady(a, node2);
+                assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
+                a.awaitLogged("check the disk that holds the data directory");
+            }
+            a.awaitReadiness(200);
+            new AuditLines(a.dataDir()).await("not-committed", record -> true);
+            assertThat(listed(node1)).containsExactly(1, 2);
+            a.shutDown();
+            b.shutDown();
+            assertThat(Script.output("audit-verify", a.dataDir(), b.dataDir())).contains("consistent with each other");
+        }
+    }
+
+    private static void assertForwardsButIsNotReady(RunningGateway unfit, MemberChannel node2) throws Exception {
+        registerEventually(node2, 2, 22);
+        assertThat(heartbeat(node2, 2, 22).getStatus()).isEqualTo("acknowledged");
+        assertThat(listed(node2)).contains(2);
+        unfit.awaitReadiness(503);
+        awaitHealth(node2, ServingStatus.SERVING);
+    }
+}
