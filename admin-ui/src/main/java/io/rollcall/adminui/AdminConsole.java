@@ -189,7 +189,7 @@ public final class AdminConsole implements AutoCloseable {
         SslContextFactory.Server tls =
                 HttpsConnector.tls(PemIdentity.read(settings.certificateChain(), settings.privateKey()));
         Assets assets = new Assets();
-        Accounts accounts = Accounts.open(store, settings.dataDir(), random, clock);
+        Accounts accounts = Accounts.open(store, settings.dataDir(), settings.host(), random, clock);
         ApiTokens tokens = new ApiTokens(store, random, clock);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);

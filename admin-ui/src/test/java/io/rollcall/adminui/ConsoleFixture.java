@@ -187,7 +187,7 @@ public final class ConsoleFixture implements AutoCloseable {
         Role granted = Role.valueOf(role.toUpperCase(Locale.ROOT));
         Access access = namespaces.length == 0 ? Access.everywhere(granted) : Access.in(List.of(namespaces), granted);
         new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
-                .replace(user, null, new Account(user, access, cheapHash(password), "1", null, null), List.of());
+                .replace(user, null, new Account(user, access, cheapHash(password), "1", null, null, null), List.of());
         store.notifyListeners();
         Browser browser = newBrowser();
         expect(303, browser.signInAs(user, password));

@@ -19,10 +19,16 @@ public final class FakeConsoleStore implements ConsoleStore {
     private final List<Change> unreported = new ArrayList<>();
     private boolean failing;
     private Runnable beforeNextCommit = () -> {};
+    private Runnable afterNextCommit = () -> {};
 
     /** Runs {@code race} at the start of the next commit, after the caller has made all of its checks. */
     synchronized void beforeNextCommit(Runnable race) {
         beforeNextCommit = race;
+    }
+
+    /** Runs {@code fault} after the next successful commit, before the caller receives the result. */
+    synchronized void afterNextCommit(Runnable fault) {
+        afterNextCommit = fault;
     }
 
     synchronized void setFailing(boolean enabled) {
@@ -74,6 +80,9 @@ public final class FakeConsoleStore implements ConsoleStore {
         changes.stream()
                 .filter(Change::isWrite)
                 .forEach(change -> put(change.kind(), change.key(), change.replacement()));
+        Runnable fault = afterNextCommit;
+        afterNextCommit = () -> {};
+        fault.run();
         return true;
     }
 

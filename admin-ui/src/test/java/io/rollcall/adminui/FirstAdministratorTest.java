@@ -167,7 +167,8 @@ class FirstAdministratorTest extends ConsoleTest {
         String first = store.get(Kind.ACCOUNT, "admin");
         FakeConsoleStore shared = new FakeConsoleStore();
         shared.beforeNextCommit(() -> shared.put(Kind.ACCOUNT, "admin", first));
-        Accounts second = Accounts.open(shared, directory.resolve("second"), new SecureRandom(), new TestClock());
+        Accounts second =
+                Accounts.open(shared, directory.resolve("second"), "localhost", new SecureRandom(), new TestClock());
         assertThat(shared.get(Kind.ACCOUNT, "admin")).isEqualTo(first);
         assertThat(second.passwordFile()).isEmpty();
     }
@@ -177,8 +178,8 @@ class FirstAdministratorTest extends ConsoleTest {
     void malformedPasswordFile_isRefusedAtStartup(String content) throws IOException {
         Files.writeString(passwordFile(), content + "\n");
 
-        assertThatThrownBy(
-                        () -> Accounts.open(new FakeConsoleStore(), fixture.data, new SecureRandom(), new TestClock()))
+        assertThatThrownBy(() -> Accounts.open(
+                        new FakeConsoleStore(), fixture.data, "localhost", new SecureRandom(), new TestClock()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("console-admin-password is damaged");
     }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     records of earlier Rollcall versions.
  * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password, and in
  *     records of earlier Rollcall versions until a gateway starts.
+ * @param passwordLocation the path and host of the file to which a gateway wrote the one-time password. Null if the
+ *     password is not in a file, and in records of earlier Rollcall versions.
  */
 public record Account(
         String name,
@@ -23,7 +25,8 @@ public record Account(
         String password,
         String version,
         @Nullable String lastEdit,
-        @Nullable Instant passwordExpiresAt) {
+        @Nullable Instant passwordExpiresAt,
+        @Nullable String passwordLocation) {
 
     /**
      * Returns the version on which administrators' changes are conditional. Unlike {@link #version}, it stays the same

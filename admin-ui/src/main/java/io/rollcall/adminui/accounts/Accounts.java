@@ -58,11 +58,14 @@ public final class Accounts {
      * Loads the accounts, and creates the first administrator if there are none.
      *
      * @param dataDir the directory for the file that holds the first administrator's one-time password
+     * @param host the host on which the console listens, which other gateways log as the location of that file
      * @throws IOException if the store or the files are inaccessible or corrupt
      */
-    public static Accounts open(ConsoleStore store, Path dataDir, SecureRandom random, Clock clock) throws IOException {
-        StoredRecords<Account> accounts = new StoredRecords<>(store, ConsoleStore.Kind.ACCOUNT, Account.class);
-        FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir);
+    public static Accounts open(ConsoleStore store, Path dataDir, String host, SecureRandom random, Clock clock)
+            throws IOException {
+        FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir, host);
+        StoredRecords<Account> accounts = new StoredRecords<>(
+                store, ConsoleStore.Kind.ACCOUNT, Account.class, firstAdministrator::accountChanged);
         Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);
         opened.all().forEach(opened::addMissingExpiry);
         firstAdministrator.prepare(opened, random);
@@ -73,7 +76,13 @@ public final class Accounts {
     private void addMissingExpiry(Account old) {
         if (old.hasOneTimePassword() && old.passwordExpiresAt() == null) {
             Account expiring = new Account(
-                    old.name(), old.access(), old.password(), old.version(), old.lastEdit(), expiry(old.password()));
+                    old.name(),
+                    old.access(),
+                    old.password(),
+                    old.version(),
+                    old.lastEdit(),
+                    expiry(old.password()),
+                    null);
             // A conflict means that another gateway has just added the expiry time or replaced the password.
             accounts.replaceBestEffort(old.name(), old, expiring, List.of());
         }
@@ -153,42 +162,47 @@ public final class Accounts {
                 hasher.hash(old.access().caller(name), password),
                 Secrets.generate(random),
                 old.editVersion(),
+                null,
                 null);
         accounts.replace(name, old, changed, List.of());
-        firstAdministrator.passwordChanged(name);
         return changed;
     }
 
     /** Creates an account and returns its one-time password. */
     String add(String name, Access access, List<Change> conditions) throws IOException {
         String password = OneTimePassword.generate(random);
-        create(name, access, OneTimePassword.hash(password), conditions);
+        create(name, access, OneTimePassword.hash(password), null, conditions);
         return password;
     }
 
-    void create(String name, Access access, String hash, List<Change> conditions) throws IOException {
-        accounts.replace(name, null, edited(name, access, hash, expiry(hash)), conditions);
+    /** @param location see {@link Account#passwordLocation} */
+    void create(String name, Access access, String hash, @Nullable String location, List<Change> conditions)
+            throws IOException {
+        accounts.replace(name, null, edited(name, access, hash, expiry(hash), location), conditions);
     }
 
     /** Gives an account a new one-time password, and returns that password. */
     String resetPassword(Account account, List<Change> conditions) throws IOException {
         String password = OneTimePassword.generate(random);
-        reset(account, account.access(), OneTimePassword.hash(password), conditions);
-        firstAdministrator.passwordChanged(account.name());
+        reset(account, account.access(), OneTimePassword.hash(password), null, conditions);
         return password;
     }
 
-    void reset(Account account, Access access, String hash, List<Change> conditions) throws IOException {
-        edit(account, old -> edited(old.name(), access, hash, expiry(hash)), conditions);
+    /** @param location see {@link Account#passwordLocation} */
+    void reset(Account account, Access access, String hash, @Nullable String location, List<Change> conditions)
+            throws IOException {
+        edit(account, old -> edited(old.name(), access, hash, expiry(hash), location), conditions);
     }
 
     void setAccess(Account account, Access access, List<Change> conditions) throws IOException {
-        edit(account, old -> edited(old.name(), access, old.password(), old.passwordExpiresAt()), conditions);
+        edit(
+                account,
+                old -> edited(old.name(), access, old.password(), old.passwordExpiresAt(), old.passwordLocation()),
+                conditions);
     }
 
     void remove(Account account, List<Change> conditions) throws IOException {
         edit(account, old -> null, conditions);
-        firstAdministrator.passwordChanged(account.name());
     }
 
     /** Returns whether the account is the only one that can manage accounts. */
@@ -230,9 +244,10 @@ public final class Accounts {
     }
 
     /** Returns an account with a new version, which invalidates the account's sessions and open edit forms. */
-    private Account edited(String name, Access access, String hash, @Nullable Instant passwordExpiresAt) {
+    private Account edited(
+            String name, Access access, String hash, @Nullable Instant passwordExpiresAt, @Nullable String location) {
         String version = Secrets.generate(random);
-        return new Account(name, access, hash, version, version, passwordExpiresAt);
+        return new Account(name, access, hash, version, version, passwordExpiresAt, location);
     }
 
     private @Nullable Instant expiry(String hash) {

@@ -6,11 +6,15 @@ import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +23,15 @@ import org.slf4j.LoggerFactory;
  * password to a file in the data directory.
  *
  * <pre>
- * console-admin-password   Holds the one-time password until the user replaces that password.
- *                          If the file is empty at startup, or its password has expired, the gateway writes a new
- *                          one-time password to the file.
- * console-admin.json       The account file of earlier versions. It is deleted after migration to the store.
+ * console-admin-password           Holds the one-time password until that password is replaced at any gateway.
+ *                                  If the file is empty at startup, or its password has expired, the gateway writes
+ *                                  a new one-time password to the file.
+ * .console-admin-password.pending  Holds a new password until the store has accepted or refused it.
+ * console-admin.json               The account file of earlier versions. It is deleted after migration to the store.
  * </pre>
+ *
+ * <p>Gateways that start together each try to store a password, and only one succeeds. The pending file lets a gateway
+ * find out whether it was that gateway, even after a crash. Thread-safe.
  */
 final class FirstAdministrator {
 
@@ -32,12 +40,20 @@ final class FirstAdministrator {
     private static final Access FULL_ACCESS = Access.everywhere(Role.ADMINISTRATOR);
 
     private final Path dataDir;
+    private final String host;
     private final Path passwordFile;
+    private final Path pendingFile;
     private final Path legacyAccountFile;
 
-    FirstAdministrator(Path dataDir) {
+    /** Null until {@link #prepare} has finished changing the files. */
+    private volatile @Nullable Accounts prepared;
+
+    /** @param host the host on which the console listens */
+    FirstAdministrator(Path dataDir, String host) {
         this.dataDir = dataDir;
+        this.host = host;
         this.passwordFile = dataDir.resolve("console-admin-password");
+        this.pendingFile = dataDir.resolve(".console-admin-password.pending");
         this.legacyAccountFile = dataDir.resolve("console-admin.json");
     }
 
@@ -49,64 +65,80 @@ final class FirstAdministrator {
      */
     void prepare(Accounts accounts, SecureRandom random) throws IOException {
         Files.createDirectories(dataDir);
-        String password =
-                Files.exists(passwordFile) ? Files.readString(passwordFile).strip() : "";
+        settlePendingFile(accounts);
+        try {
+            createOrReset(accounts, random);
+        } catch (WriteConflictException e) {
+            log.info("Another gateway has just set the password of console user {}", USER);
+        }
+        settlePendingFile(accounts);
+        Files.deleteIfExists(legacyAccountFile);
+        prepared = accounts;
+        if (!accounts.isOneTimePassword(USER, read(passwordFile))) {
+            Files.deleteIfExists(passwordFile);
+            accounts.find(USER)
+                    .map(Account::passwordLocation)
+                    .ifPresent(location ->
+                            log.info("The one-time password of console user {} was written to {}", USER, location));
+        }
+    }
+
+    private void createOrReset(Accounts accounts, SecureRandom random) throws IOException {
+        String password = read(passwordFile);
         Optional<Account> admin = accounts.find(USER);
         if (accounts.all().isEmpty()) {
             create(accounts, password, random);
         } else if (Files.exists(passwordFile) && password.isEmpty()) {
             issuePassword(accounts, admin, FULL_ACCESS, random);
-        } else if (admin.isPresent() && accounts.isPasswordExpired(admin.get()) && isPasswordFileCurrent(accounts)) {
-            issuePassword(accounts, admin, admin.get().access(), random);
-        }
-        Files.deleteIfExists(legacyAccountFile);
-        if (!isPasswordFileCurrent(accounts)) {
-            Files.deleteIfExists(passwordFile);
+        } else if (admin.filter(accounts::isPasswordExpired).isPresent()
+                && accounts.isOneTimePassword(USER, password)) {
+            issuePassword(accounts, admin, admin.orElseThrow().access(), random);
         }
     }
 
     private void create(Accounts accounts, String password, SecureRandom random) throws IOException {
-        try {
-            if (Files.exists(legacyAccountFile)) {
-                accounts.create(USER, FULL_ACCESS, readLegacyHash(), List.of());
-            } else if (!password.isEmpty()) {
-                accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)), List.of());
-            } else {
-                issuePassword(accounts, Optional.empty(), FULL_ACCESS, random);
-            }
-        } catch (WriteConflictException e) {
-            log.info(
-                    "Another gateway has just created console user {}; the password is in that gateway's data directory",
-                    USER);
+        if (Files.exists(legacyAccountFile)) {
+            accounts.create(USER, FULL_ACCESS, readLegacyHash(), null, List.of());
+        } else if (!password.isEmpty()) {
+            accounts.create(
+                    USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)), location(), List.of());
+        } else {
+            issuePassword(accounts, Optional.empty(), FULL_ACCESS, random);
         }
     }
 
-    /**
-     * Generates a new one-time password. The password file is left empty until the account has been stored. If the
-     * gateway crashes before the password is written, the restarted gateway finds the empty file and generates another
-     * password.
-     */
     private void issuePassword(Accounts accounts, Optional<Account> existing, Access access, SecureRandom random)
             throws IOException {
         String password = OneTimePassword.generate(random);
-        PrivateFiles.write(passwordFile, "");
+        PrivateFiles.write(pendingFile, password + "\n");
         if (existing.isPresent()) {
-            accounts.reset(existing.get(), access, OneTimePassword.hash(password), List.of());
+            accounts.reset(existing.get(), access, OneTimePassword.hash(password), location(), List.of());
         } else {
-            accounts.create(USER, access, OneTimePassword.hash(password), List.of());
+            accounts.create(USER, access, OneTimePassword.hash(password), location(), List.of());
         }
-        PrivateFiles.write(passwordFile, password + "\n");
-        log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
     }
 
-    private boolean isPasswordFileCurrent(Accounts accounts) throws IOException {
-        if (!Files.exists(passwordFile)) {
-            return false;
+    /** Makes the pending file the password file if the store has accepted its password, and deletes it otherwise. */
+    private void settlePendingFile(Accounts accounts) throws IOException {
+        if (accounts.isOneTimePassword(USER, read(pendingFile))) {
+            PrivateFiles.rename(pendingFile, passwordFile);
+            log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
+        } else {
+            Files.deleteIfExists(pendingFile);
         }
-        String password = Files.readString(passwordFile).strip();
-        return accounts.find(USER)
-                .filter(admin -> OneTimePassword.matches(password, admin.password()))
-                .isPresent();
+    }
+
+    /** Describes the password file for the other gateways' logs. */
+    private String location() {
+        String machine = host;
+        try {
+            if (InetAddress.getByName(host).isAnyLocalAddress()) {
+                machine = InetAddress.getLocalHost().getHostName();
+            }
+        } catch (UnknownHostException e) {
+            log.debug("Cannot resolve this machine's host name; using the configured host", e);
+        }
+        return passwordFile.toAbsolutePath() + " on " + machine;
     }
 
     /** Returns the file that holds the one-time password, or empty once the password has been changed. */
@@ -115,12 +147,30 @@ final class FirstAdministrator {
     }
 
     /**
-     * Called after a user's password has changed. If that user is the first administrator, deletes the now obsolete
-     * one-time password file.
+     * Deletes the password file if a change at any gateway has made it obsolete. An empty file is kept, because it
+     * requests a reset at the next start.
      */
-    void passwordChanged(String user) throws IOException {
-        if (user.equals(USER)) {
-            Files.deleteIfExists(passwordFile);
+    void accountChanged(Account changed) {
+        Accounts accounts = prepared;
+        if (accounts == null || !changed.name().equals(USER)) {
+            return;
+        }
+        try {
+            String password = read(passwordFile);
+            if (!password.isEmpty() && !accounts.isOneTimePassword(USER, password)) {
+                Files.deleteIfExists(passwordFile);
+            }
+        } catch (IOException e) {
+            log.warn("Cannot delete {}, whose password may no longer be valid", passwordFile, e);
+        }
+    }
+
+    /** Returns an empty string if the file does not exist. */
+    private static String read(Path file) throws IOException {
+        try {
+            return Files.readString(file).strip();
+        } catch (NoSuchFileException e) {
+            return "";
         }
     }
 

@@ -18,7 +18,6 @@ final class PrivateFiles {
     private PrivateFiles() {}
 
     static void write(Path file, String text) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
         Path tempFile = file.resolveSibling("." + file.getFileName() + ".draft");
         Files.deleteIfExists(tempFile);
         try {
@@ -30,10 +29,16 @@ final class PrivateFiles {
                 }
                 channel.force(true);
             }
-            Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            rename(tempFile, file);
         } finally {
             Files.deleteIfExists(tempFile);
         }
+    }
+
+    /** Atomically and durably renames a file within its directory. Replaces {@code target} if it exists. */
+    static void rename(Path source, Path target) throws IOException {
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Path directory = target.toAbsolutePath().getParent();
         if (directory != null) {
             sync(directory);
         }

@@ -16,10 +16,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.ConsoleProbes;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -28,12 +30,14 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.v1.GetNodesRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
  * gateway owns all namespaces, and the other is a standby that can take over.
  */
 class ClusterIT {
+    private static final String PASSWORD_FILE = "console-admin-password";
+
     @TempDir
     private Path dir;
 
@@ -84,6 +90,31 @@ class ClusterIT {
             }
             assertThat(health(standbyChannel, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(new ConsoleProbes(standby).ready()).isEqualTo("200 ok");
+        }
+    }
+
+    @Test
+    void gatewaysThatStartTogether_writeOnePasswordFile_whichAChangeAtEitherGatewayDeletes() throws Exception {
+        GatewayBuilder a = first(dir);
+        var unusedArguments = a.arguments(); // Issues the certificates that both gateways use.
+        GatewayBuilder b = GatewayBuilder.in(dir.resolve("b"))
+                .onEtcd()
+                .certs(DevCerts.in(dir.resolve("a/certs")))
+                .options(GatewayPair.LONG_LEASE);
+        FutureTask<InProcessGateway> starting = new FutureTask<>(b::start);
+        new Thread(starting, "second-gateway-start").start();
+        try (InProcessGateway one = a.start();
+                InProcessGateway other = starting.get()) {
+            boolean hasOneWon = Files.exists(one.dataDir().resolve(PASSWORD_FILE));
+            InProcessGateway winner = hasOneWon ? one : other;
+            InProcessGateway loser = hasOneWon ? other : one;
+            Path file = winner.dataDir().resolve(PASSWORD_FILE);
+            assertThat(loser.dataDir().resolve(PASSWORD_FILE)).doesNotExist();
+            loser.awaitLogged("password of console user admin was written to " + file + " on ");
+
+            assertThat(new ConsoleHttp(loser).signIn("admin", winner.consolePassword()))
+                    .isEqualTo(303);
+            await().untilAsserted(() -> assertThat(file).doesNotExist());
         }
     }
 

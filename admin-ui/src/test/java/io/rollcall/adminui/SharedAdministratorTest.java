@@ -1,0 +1,105 @@
+package io.rollcall.adminui;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.adminui.accounts.Accounts;
+import io.rollcall.records.ConsoleStore.Kind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a password file exists only if its password works, when the gateways "a" and "b" share the accounts. */
+class SharedAdministratorTest {
+    private final FakeConsoleStore store = new FakeConsoleStore();
+
+    @TempDir
+    private Path dir;
+
+    private Accounts start(String gateway) {
+        try {
+            return Accounts.open(store, dir.resolve(gateway), "localhost", new SecureRandom(), new TestClock());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path file(String gateway) {
+        return dir.resolve(gateway).resolve("console-admin-password");
+    }
+
+    private void requestReset(String gateway) throws IOException {
+        Files.createDirectories(dir.resolve(gateway));
+        Files.writeString(file(gateway), "");
+    }
+
+    private void assertOnlyPasswordFileIsAt(String gateway, String other) throws IOException {
+        String password = Files.readString(file(gateway)).strip();
+        assertThat(start("reader").isOneTimePassword("admin", password)).isTrue();
+        assertThat(dir.resolve(other)).isEmptyDirectory();
+    }
+
+    private void crashDuringCommit(String gateway, Runnable beforeCrash) {
+        store.beforeNextCommit(() -> {
+            beforeCrash.run();
+            throw new IllegalStateException("crash");
+        });
+        assertThatThrownBy(() -> start(gateway)).hasMessage("crash");
+    }
+
+    @Test
+    void aGatewayThatCrashesBeforeItLosesTheRace_doesNotResetThePasswordAfterItsRestart() throws IOException {
+        crashDuringCommit("b", () -> start("a"));
+        assertThat(file("b")).doesNotExist();
+        start("b");
+        assertOnlyPasswordFileIsAt("a", "b");
+    }
+
+    @Test
+    void aGatewayThatCrashesAfterItWinsTheRace_writesThatPasswordAfterItsRestart() throws IOException {
+        store.afterNextCommit(() -> {
+            throw new IllegalStateException("crash");
+        });
+        assertThatThrownBy(() -> start("a")).hasMessage("crash");
+        String stored = store.get(Kind.ACCOUNT, "admin");
+        start("b");
+        start("a");
+        assertThat(store.get(Kind.ACCOUNT, "admin")).isEqualTo(stored);
+        assertOnlyPasswordFileIsAt("a", "b");
+    }
+
+    @Test
+    void aResetThatIsInterruptedByACrash_isRepeatedAfterTheRestart() throws IOException {
+        start("a");
+        requestReset("b");
+        crashDuringCommit("b", () -> {});
+        start("b");
+        store.notifyListeners();
+        assertOnlyPasswordFileIsAt("b", "a");
+    }
+
+    @Test
+    void concurrentResets_letBothGatewaysStart() throws IOException {
+        start("a");
+        requestReset("a");
+        requestReset("b");
+        store.beforeNextCommit(() -> start("a"));
+        start("b");
+        assertOnlyPasswordFileIsAt("a", "b");
+    }
+
+    @Test
+    void aPasswordChangeAtAnotherGateway_deletesThePasswordFile_butKeepsARequestForAReset() throws IOException {
+        start("a");
+        Accounts other = start("b");
+        requestReset("b");
+        other.choosePassword("admin", other.find("admin").orElseThrow().version(), "correct horse battery");
+        store.notifyListeners();
+        assertThat(file("a")).doesNotExist();
+        assertThat(file("b")).isEmptyFile();
+    }
+}
