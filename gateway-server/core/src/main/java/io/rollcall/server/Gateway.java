@@ -254,7 +254,13 @@ public final class Gateway implements AutoCloseable {
                 clock,
                 ticker);
         xds = XdsApi.find(new XdsContext(
-                feed, audit.xds(), namespace -> quotas.of(namespace).bufferedBytes(), threads.timers, clock, ticker));
+                feed,
+                namespace -> registry.of(namespace).barrier().readNow(),
+                audit.xds(),
+                namespace -> quotas.of(namespace).bufferedBytes(),
+                threads.timers,
+                clock,
+                ticker));
         metrics = lifecycle.register(
                 new GatewayMetrics(registry, auth.connections(), policies, auth.tokens(), xds, audit, alarms));
         nodePort = lifecycle.register(new NodePort(

@@ -67,10 +67,11 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
     /**
      * Opens a stream for the current gRPC call.
      *
-     * @throws RefusedException if {@link Watcher#start} refuses the stream
+     * @throws RefusedException if the gateway is behind, or if {@link Watcher#start} refuses the stream
      */
     static AdsStream open(XdsContext context, XdsNamespace namespace, StreamObserver<EncodedReply> responseObserver) {
         ServerCallStreamObserver<EncodedReply> reply = (ServerCallStreamObserver<EncodedReply>) responseObserver;
+        context.requireAnsweredWrites().accept(CurrentCall.caller().namespace());
         AdsStream stream = new AdsStream(context, namespace, reply);
         reply.disableAutoRequest();
         reply.setOnReadyHandler(stream::wake);

@@ -59,7 +59,7 @@ class AdsStreamTest {
      * can be in flight at a time.
      */
     private final XdsContext context =
-            new XdsContext(feed, nack -> {}, name -> 2, timer, Clock.systemUTC(), this::readClock);
+            new XdsContext(feed, name -> {}, nack -> {}, name -> 2, timer, Clock.systemUTC(), this::readClock);
 
     private final XdsNamespace namespace = new XdsNamespace(ALPHA, context);
 

@@ -79,7 +79,7 @@ public final class GatewayService implements BindableService {
         return new GatewayService(
                 new RegistryService(
                         registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker),
-                new LeaderService(registry, leases, claims, clock),
+                new LeaderService(registry, leases, claims, threads.lists, clock),
                 new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), duplicates, threads.lists),
                 new WatchService(registry, feed, lostBranches, leases, clock, ticker),
                 new HealthService(registry, readiness, clock),
@@ -111,13 +111,9 @@ public final class GatewayService implements BindableService {
                 .unary(GatewayServiceGrpc.getRegisterNodeMethod(), registry::registerNode)
                 .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(registry::removeNode))
                 .unary(GatewayServiceGrpc.getGetNodesMethod(), registry::getNodes)
-                .plain(
-                        GatewayServiceGrpc.getGetStatsMethod(),
-                        asyncUnaryCall((request, reply) -> registry.getStats(reply)))
+                .plain(GatewayServiceGrpc.getGetStatsMethod(), asyncUnaryCall(registry::getStats))
                 .plain(GatewayServiceGrpc.getResetBootstrapMethod(), asyncUnaryCall(registry::resetBootstrap))
-                .plain(
-                        GatewayServiceGrpc.getGetLeaderMethod(),
-                        asyncUnaryCall((request, reply) -> leader.getLeader(reply)))
+                .plain(GatewayServiceGrpc.getGetLeaderMethod(), asyncUnaryCall(leader::getLeader))
                 .plain(GatewayServiceGrpc.getUpdateLeaderMethod(), asyncUnaryCall(leader::updateLeader))
                 .plain(GatewayServiceGrpc.getHeartbeatMethod(), asyncUnaryCall(heartbeats::heartbeat))
                 .plain(GatewayServiceGrpc.getKeepAliveMethod(), asyncBidiStreamingCall(heartbeats::keepAlive))

@@ -40,7 +40,7 @@ public final class HealthService {
             // do not pick this gateway, where their registration would fail.
             throw NamespaceRegistry.notOwner();
         }
-        NamespaceState state = namespace.state();
+        NamespaceState state = namespace.barrier().readNow();
         Replies.send(
                 reply,
                 envelope.stamp(HealthCheckResponse.newBuilder(), state)

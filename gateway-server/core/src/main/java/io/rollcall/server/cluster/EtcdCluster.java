@@ -79,6 +79,7 @@ final class EtcdCluster implements Cluster {
     private final AddressConflicts conflicts;
     private final EtcdMaintenance maintenance;
     private final FreshnessMonitor freshnessMonitor;
+    private final PositionVerifier positions;
     private final Membership membership;
     private final AbsentGateways absent;
     private final SlotClaimer slots;
@@ -152,9 +153,10 @@ final class EtcdCluster implements Cluster {
                 maintenanceTimer);
 
         freshnessMonitor = new FreshnessMonitor(store.freshness(), alarms, probeTimer);
+        positions = new PositionVerifier(store, new SharedTimer("gateway-positions"));
         // Resources are closed in reverse order, so the store releases the slots first.
         resources.register(maintenance::saveSeenRevision);
-        List.of(background, probeTimer, maintenanceTimer, ownershipTimer)
+        List.of(background, positions.timer(), probeTimer, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
     }
@@ -203,6 +205,7 @@ final class EtcdCluster implements Cluster {
         conflicts.checkStart(config, peers.host());
         fitness.start(registry, policies);
         freshnessMonitor.start();
+        positions.start(registry);
         maintenance.start();
         loop.join(registry);
         this.registry = registry;

@@ -155,8 +155,8 @@ public enum Refusal {
      */
     NOT_OWNER(Code.UNAVAILABLE),
     /**
-     * The gateway has lost contact with etcd, and another gateway has newer state. Use another gateway, and keep using
-     * the last node list that you received until then.
+     * The gateway lacks changes that the caller or another gateway has already seen, usually because it has lost
+     * contact with etcd. Use another gateway, and keep using the last node list that you received until then.
      */
     GATEWAY_BEHIND(Code.UNAVAILABLE),
     /** The gateway is shutting down. Connect to another gateway, or retry after this gateway has restarted. */

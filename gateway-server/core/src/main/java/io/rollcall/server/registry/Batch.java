@@ -118,7 +118,7 @@ final class Batch {
             if (part.after.revision() > part.namespace.state().revision()) {
                 part.namespace.publish(part.after);
                 listeners.forEach(listener -> notifyListener(listener, part));
-                part.namespace.completeWaiters();
+                part.namespace.barrier().applied(part.after.revision());
             }
         }
     }

@@ -7,10 +7,8 @@ import io.rollcall.server.namespace.NamespaceName;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -42,11 +40,6 @@ public final class NamespaceRegistry {
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
     private static final Duration RETRY_WHEN_NOT_OWNER = Duration.ofSeconds(1);
 
-    /**
-     * How long a read waits for this gateway to catch up if the caller has seen a newer revision at another gateway.
-     */
-    private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(3);
-
     private final NamespaceName name;
     private final Consumer<NamespaceRegistry> wake;
     private final ConcurrentLinkedQueue<Pending<?>> queue = new ConcurrentLinkedQueue<>();
@@ -59,12 +52,14 @@ public final class NamespaceRegistry {
     private volatile @Nullable Ownership ownership;
 
     private volatile NamespaceState state;
-    private final Queue<RevisionWaiter> revisionWaiters = new ConcurrentLinkedQueue<>();
+    private final ReadBarrier barrier;
 
-    NamespaceRegistry(NamespaceName name, NamespaceState state, Consumer<NamespaceRegistry> wake) {
+    NamespaceRegistry(
+            NamespaceName name, NamespaceState state, Consumer<NamespaceRegistry> wake, ReadBarrier.Timeout timeout) {
         this.name = name;
         this.state = state;
         this.wake = wake;
+        this.barrier = new ReadBarrier(this, state.revision(), timeout);
     }
 
     /** A queued command with its caller and the future for its reply. */
@@ -73,9 +68,6 @@ public final class NamespaceRegistry {
             return PENDING_BYTES + command.estimatedBytes();
         }
     }
-
-    /** A read that is waiting for the namespace to reach a revision. */
-    private record RevisionWaiter(long revision, CompletableFuture<NamespaceState> state) {}
 
     public NamespaceName name() {
         return name;
@@ -102,51 +94,20 @@ public final class NamespaceRegistry {
                 .retryAfter(RETRY_WHEN_NOT_OWNER);
     }
 
-    /** Returns a consistent snapshot of the committed state. */
+    /** Returns a consistent snapshot of the committed state. A client's read must use the {@link #barrier} instead. */
     public NamespaceState state() {
         return state;
     }
 
-    /**
-     * Returns a future for a state that is at least as new as the given revision. The caller may have seen that
-     * revision at another gateway. If this gateway is behind, the future waits up to 3 s for the gateway to catch up.
-     * If no other gateway can have a newer state, the future completes immediately with the current state.
-     *
-     * @param revision a revision of this registry that the caller has seen
-     * @return a future that fails with a {@link RefusedException} if the revision is not reached in time
-     */
-    public CompletableFuture<NamespaceState> stateAtLeast(long revision) {
+    /** Returns the barrier that delays or refuses reads while this gateway is behind (R1). */
+    public ReadBarrier barrier() {
+        return barrier;
+    }
+
+    /** Returns whether no other gateway can have a newer state. */
+    boolean hasLatestState() {
         Ownership currentOwnership = ownership;
-        boolean isUpToDate =
-                state.revision() >= revision || (currentOwnership != null && currentOwnership.hasLatestState());
-        return isUpToDate ? CompletableFuture.completedFuture(state) : await(revision);
-    }
-
-    private CompletableFuture<NamespaceState> await(long revision) {
-        RevisionWaiter waiter = new RevisionWaiter(revision, new CompletableFuture<>());
-        revisionWaiters.add(waiter);
-        // Check again, because the namespace may have reached the revision between the check in stateAtLeast() and the
-        // addition of the waiter.
-        completeWaiters();
-        return waiter.state()
-                .orTimeout(REVISION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((reached, failure) -> revisionWaiters.remove(waiter))
-                .exceptionallyCompose(timeout -> CompletableFuture.failedFuture(Refusal.NOT_OWNER
-                        .because("revision " + revision + " has not reached this gateway yet; try again")
-                        .retryAfter(RETRY_WHEN_NOT_OWNER)));
-    }
-
-    /**
-     * Completes the waiting reads whose revision has now been reached. Called after the registry listeners have been
-     * notified of a new state.
-     */
-    void completeWaiters() {
-        NamespaceState current = state;
-        for (RevisionWaiter waiter : revisionWaiters) {
-            if (current.revision() >= waiter.revision()) {
-                waiter.state().complete(current);
-            }
-        }
+        return currentOwnership != null && currentOwnership.hasLatestState();
     }
 
     /** {@link #submit(CallIdentity, Command) Submits} an internal command on behalf of the gateway. */

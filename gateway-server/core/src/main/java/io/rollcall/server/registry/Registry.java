@@ -30,6 +30,7 @@ public final class Registry implements AutoCloseable {
     private final RegistryWriter writer;
     private final List<RegistryListener> listeners;
     private final Clock clock;
+    private final ReadBarrier.Timeout readTimeout;
     /**
      * All known namespaces, including those that exist in the store but that this gateway does not serve. Guarded by
      * {@code this}.
@@ -43,11 +44,17 @@ public final class Registry implements AutoCloseable {
      */
     private final Map<Integer, Ownership> ownerships = new ConcurrentHashMap<>();
 
-    private Registry(RegistryStore store, RegistryWriter writer, List<RegistryListener> listeners, Clock clock) {
+    private Registry(
+            RegistryStore store,
+            RegistryWriter writer,
+            List<RegistryListener> listeners,
+            Clock clock,
+            ReadBarrier.Timeout readTimeout) {
         this.store = store;
         this.writer = writer;
         this.listeners = List.copyOf(listeners);
         this.clock = clock;
+        this.readTimeout = readTimeout;
     }
 
     /**
@@ -67,7 +74,7 @@ public final class Registry implements AutoCloseable {
             Clock clock,
             Ticker ticker)
             throws IOException {
-        Registry registry = prepare(store, audit, names, listeners, clock, ticker);
+        Registry registry = prepare(store, audit, names, listeners, clock, ticker, ReadBarrier.Timeout.THREE_SECONDS);
         registry.writer.start();
         return registry;
     }
@@ -79,11 +86,12 @@ public final class Registry implements AutoCloseable {
             Collection<NamespaceName> names,
             List<RegistryListener> listeners,
             Clock clock,
-            Ticker ticker)
+            Ticker ticker,
+            ReadBarrier.Timeout readTimeout)
             throws IOException {
         Map<NamespaceName, StoredNamespace> stored = store.load();
         RegistryWriter writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, ticker));
-        Registry registry = new Registry(store, writer, listeners, clock);
+        Registry registry = new Registry(store, writer, listeners, clock, readTimeout);
         stored.forEach((name, namespace) -> registry.addNamespace(name, namespace.state()));
         store.follow(registry.new StoreFollower());
         writer.runScheduledTasks();
@@ -96,7 +104,7 @@ public final class Registry implements AutoCloseable {
     }
 
     private synchronized NamespaceRegistry addNamespace(NamespaceName name, NamespaceState state) {
-        NamespaceRegistry namespace = new NamespaceRegistry(name, state, writer::wake);
+        NamespaceRegistry namespace = new NamespaceRegistry(name, state, writer::wake, readTimeout);
         known.put(name, namespace);
         return namespace;
     }
@@ -242,13 +250,16 @@ public final class Registry implements AutoCloseable {
     private void publishIfNewer(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
         if (state.revision() > namespace.state().revision()) {
             // Without the lock, the listeners could miss this state if the namespace is just starting to be served.
-            synchronized (this) {
-                namespace.publish(state);
-                if (served.containsKey(namespace.name())) {
-                    listeners.forEach(listener -> listener.committed(namespace.name(), state, entries));
+            try {
+                synchronized (this) {
+                    namespace.publish(state);
+                    if (served.containsKey(namespace.name())) {
+                        listeners.forEach(listener -> listener.committed(namespace.name(), state, entries));
+                    }
                 }
+            } finally {
+                namespace.barrier().applied(state.revision());
             }
-            namespace.completeWaiters();
         }
     }
 

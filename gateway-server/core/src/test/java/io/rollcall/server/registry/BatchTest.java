@@ -28,7 +28,8 @@ class BatchTest {
     BatchTest() {
         for (String name : List.of("alpha", "beta")) {
             NamespaceState state = NamespaceState.empty(Instant.EPOCH);
-            NamespaceRegistry namespace = new NamespaceRegistry(new NamespaceName(name), state, woken -> {});
+            NamespaceRegistry namespace = new NamespaceRegistry(
+                    new NamespaceName(name), state, woken -> {}, ReadBarrier.Timeout.THREE_SECONDS);
             for (int node = 1; node <= NODES; node++) {
                 Decision decision = Decision.of(namespace, pending(Registrations.command(node, node)), state);
                 decisions.add(decision);
@@ -102,7 +103,8 @@ class BatchTest {
     @Test
     void aCommitInOneNamespace_doesNotConfirmOwnershipOfAnother() {
         NamespaceState empty = NamespaceState.empty(Instant.EPOCH);
-        NamespaceRegistry other = new NamespaceRegistry(new NamespaceName("gamma"), empty, woken -> {});
+        NamespaceRegistry other = new NamespaceRegistry(
+                new NamespaceName("gamma"), empty, woken -> {}, ReadBarrier.Timeout.THREE_SECONDS);
         TestOwnership ownership = new TestOwnership(Duration.ZERO);
         other.setOwnership(ownership);
         Pending<?> removal = pending(Registrations.removal(1, 1));

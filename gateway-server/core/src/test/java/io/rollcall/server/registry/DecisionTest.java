@@ -21,8 +21,11 @@ import org.junit.jupiter.api.Test;
 class DecisionTest {
     private static final int NODES = 1_000;
 
-    private final NamespaceRegistry alpha =
-            new NamespaceRegistry(new NamespaceName("alpha"), NamespaceState.empty(Instant.EPOCH), woken -> {});
+    private final NamespaceRegistry alpha = new NamespaceRegistry(
+            new NamespaceName("alpha"),
+            NamespaceState.empty(Instant.EPOCH),
+            woken -> {},
+            ReadBarrier.Timeout.THREE_SECONDS);
 
     private Decision reset() {
         NamespaceState state = alpha.state();

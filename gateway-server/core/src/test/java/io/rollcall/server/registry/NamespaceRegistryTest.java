@@ -33,8 +33,8 @@ class NamespaceRegistryTest {
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "", "", "", "");
 
     private final List<NamespaceRegistry> woken = new ArrayList<>();
-    private final NamespaceRegistry alpha =
-            new NamespaceRegistry(ALPHA, NamespaceState.empty(Instant.EPOCH), woken::add);
+    private final NamespaceRegistry alpha = new NamespaceRegistry(
+            ALPHA, NamespaceState.empty(Instant.EPOCH), woken::add, ReadBarrier.Timeout.THREE_SECONDS);
 
     @BeforeEach
     void becomeOwner() {

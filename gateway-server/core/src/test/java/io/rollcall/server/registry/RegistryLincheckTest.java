@@ -39,8 +39,8 @@ public class RegistryLincheckTest {
             List.of(),
             new StoreHealth(Clock.systemUTC(), System::nanoTime));
 
-    private final NamespaceRegistry alpha =
-            new NamespaceRegistry(ALPHA, NamespaceState.empty(Instant.EPOCH), writer::wake);
+    private final NamespaceRegistry alpha = new NamespaceRegistry(
+            ALPHA, NamespaceState.empty(Instant.EPOCH), writer::wake, ReadBarrier.Timeout.THREE_SECONDS);
 
     public RegistryLincheckTest() {
         alpha.setOwnership(Ownership.PERMANENT);

@@ -210,16 +210,16 @@ class SharedStoreTest {
     void w1_aReader_neverGetsAnOlderStateThanItHasSeen() throws Exception {
         List<LogEntry> entries = entriesFromAnotherGateway(1, 2);
         long seen = entries.get(entries.size() - 1).revision();
-        CompletableFuture<NamespaceState> read = registry.of(ALPHA).stateAtLeast(seen);
+        CompletableFuture<NamespaceState> read = registry.of(ALPHA).barrier().catchUp(seen);
         assertThat(read).isNotDone();
         store.follower().committed(ALPHA, 99, entries);
         assertThat(read.get().revision()).isEqualTo(seen);
-        assertThat(refusalOf(registry.of(ALPHA).stateAtLeast(seen + 1)))
+        assertThat(refusalOf(registry.of(ALPHA).barrier().catchUp(seen + 1)))
                 .as("a read fails if its revision is not reached within three seconds")
                 .isEqualTo(Refusal.NOT_OWNER);
         store.follower().promoted(0, Ownership.PERMANENT);
         await().until(registry::ownsAnySlot);
-        assertThat(registry.of(ALPHA).stateAtLeast(seen + 1))
+        assertThat(registry.of(ALPHA).barrier().catchUp(seen + 1))
                 .as("the owner has the latest state and does not wait")
                 .isDone();
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A low-level client for the xDS aggregated discovery service (ADS). It sends arbitrary requests and queues the
  * responses.
  */
-final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseable {
-    static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
+public final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseable {
+    public static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
     static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
     static final String LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
     static final String ROUTES = "type.googleapis.com/envoy.config.route.v3.RouteConfiguration";
@@ -35,7 +35,7 @@ final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseabl
     private final BlockingQueue<DiscoveryResponse> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> closeStatus = new CompletableFuture<>();
 
-    AdsClient(RunningGateway gateway, DevCredentials credentials) throws Exception {
+    public AdsClient(RunningGateway gateway, DevCredentials credentials) throws Exception {
         this(gateway, credentials, credentials.token());
     }
 
@@ -45,7 +45,7 @@ final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseabl
         requests = AggregatedDiscoveryServiceGrpc.newStub(channel.channel()).streamAggregatedResources(this);
     }
 
-    AdsClient subscribe(String type, String... names) {
+    public AdsClient subscribe(String type, String... names) {
         return send(request(type, names));
     }
 
@@ -108,7 +108,7 @@ final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseabl
     }
 
     /** Waits until the stream closes, and returns the status code and error reason. */
-    String awaitClose() throws Exception {
+    public String awaitClose() throws Exception {
         return closeStatus.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 

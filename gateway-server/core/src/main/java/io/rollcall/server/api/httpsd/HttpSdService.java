@@ -133,7 +133,8 @@ final class HttpSdService implements HttpSdBackend<Connection> {
     private void sendTargets(NamespaceName namespace, TargetQuery query, Reply reply) {
         CountedRead read = admission.admitRead(namespace);
         try {
-            ByteBuffer json = lists.of(namespace, registry.of(namespace).state(), query, read::chargeNodes);
+            ByteBuffer json =
+                    lists.of(namespace, registry.of(namespace).barrier().readNow(), query, read::chargeNodes);
             read.reserveReply(json.remaining());
             reply.targets(json, read::close);
         } catch (RuntimeException | Error e) {

@@ -15,10 +15,12 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Clock;
+import java.util.concurrent.Executor;
 
 /** Implements GetLeader and UpdateLeader. The caller's identity comes from the current gRPC context. Thread-safe. */
 public final class LeaderService {
@@ -26,10 +28,16 @@ public final class LeaderService {
     private final LeaderClaims claims;
     private final RegistryMessages messages;
     private final ReplyEnvelope envelope;
+    private final Executor deferredExecutor;
     private final Clock clock;
 
-    /** @param claims records each node's most recent leader report */
-    public LeaderService(Registry registry, Leases leases, LeaderClaims claims, Clock clock) {
+    /**
+     * @param claims records each node's most recent leader report
+     * @param deferredExecutor sends the replies of reads that had to wait for a revision
+     */
+    public LeaderService(
+            Registry registry, Leases leases, LeaderClaims claims, Executor deferredExecutor, Clock clock) {
+        this.deferredExecutor = deferredExecutor;
         this.registry = registry;
         this.claims = claims;
         this.messages = new RegistryMessages(leases, clock);
@@ -37,14 +45,17 @@ public final class LeaderService {
         this.clock = clock;
     }
 
-    public void getLeader(StreamObserver<GetLeaderResponse> reply) {
+    public void getLeader(GetLeaderRequest request, StreamObserver<GetLeaderResponse> reply) {
         NamespaceName namespace = CurrentCall.caller().namespace();
-        NamespaceState state = registry.of(namespace).state();
+        ReadService.reply(registry, request.getNotBefore(), reply, state -> leader(namespace, state), deferredExecutor);
+    }
+
+    private GetLeaderResponse leader(NamespaceName namespace, NamespaceState state) {
         GetLeaderResponse.Builder response = envelope.stamp(GetLeaderResponse.newBuilder(), state);
         messages.conflict(state).ifPresent(response::setConflict);
         messages.leader(namespace, state)
                 .ifPresentOrElse(response::setLeader, () -> response.setMessage("no leader is known"));
-        Replies.send(reply, response.build());
+        return response.build();
     }
 
     public void updateLeader(UpdateLeaderRequest request, StreamObserver<UpdateLeaderResponse> reply) {

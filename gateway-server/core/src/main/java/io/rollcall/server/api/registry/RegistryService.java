@@ -1,6 +1,7 @@
 package io.rollcall.server.api.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.primitives.Longs;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
@@ -26,6 +27,7 @@ import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
+import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
@@ -196,11 +198,12 @@ public final class RegistryService {
                 ? Optional.empty()
                 : Optional.of(PageToken.decode(request.getPageToken()));
         boolean isSameRegistry = request.getKnownRegistryId().equals(registry.id());
-        long minRevision = Math.max(
+        long seenRevision = Longs.max(
+                ReadService.revision(request.getNotBefore(), registry),
                 isSameRegistry ? request.getKnownRevision() : 0,
                 from.map(PageToken::firstRevision).orElse(0L));
         ReadCost cost = ReadCost.current();
-        CompletableFuture<NamespaceState> stateFuture = registry.of(namespace).stateAtLeast(minRevision);
+        CompletableFuture<NamespaceState> stateFuture = ReadService.await(registry.of(namespace), seenRevision);
         Function<NamespaceState, EncodedReply> toReply = state -> {
             boolean isInHistory = isSameRegistry
                     && lostBranches.isInHistory(
@@ -262,18 +265,19 @@ public final class RegistryService {
         });
     }
 
-    public void getStats(StreamObserver<GetStatsResponse> reply) {
-        NamespaceState state = registry.of(CurrentCall.caller().namespace()).state();
-        Replies.send(
-                reply,
-                envelope.stamp(GetStatsResponse.newBuilder(), state)
-                        .setTotalNodes(state.nodes().size())
-                        .setActiveNodes(state.liveCount())
-                        .setSuspectedNodes(state.suspected())
-                        .setFailedNodes(state.failed())
-                        .setLeaderId(RegistryMessages.leaderId(state))
-                        .setBootstrapInitiated(state.bootstrap().isInitiated())
-                        .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND)
-                        .build());
+    public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> reply) {
+        ReadService.reply(registry, request.getNotBefore(), reply, this::stats, listExecutor);
+    }
+
+    private GetStatsResponse stats(NamespaceState state) {
+        return envelope.stamp(GetStatsResponse.newBuilder(), state)
+                .setTotalNodes(state.nodes().size())
+                .setActiveNodes(state.liveCount())
+                .setSuspectedNodes(state.suspected())
+                .setFailedNodes(state.failed())
+                .setLeaderId(RegistryMessages.leaderId(state))
+                .setBootstrapInitiated(state.bootstrap().isInitiated())
+                .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND)
+                .build();
     }
 }

@@ -1,10 +1,12 @@
 package io.rollcall.server.api.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.primitives.Longs;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
+import io.rollcall.server.api.registry.ReadService;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.auth.grpc.CurrentCall;
@@ -14,6 +16,7 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LostBranchDetector;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.watch.DeferredSubscription;
@@ -54,7 +57,7 @@ public final class WatchService {
         NamespaceName namespace = caller.namespace();
         ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
         CompletableFuture<Subscription> subscribed =
-                subscribe(request, registry.of(namespace).stateAtLeast(lastSeenRevision(request)), caller, stream);
+                subscribe(request, awaitState(request, registry.of(namespace)), caller, stream);
         DeferredSubscription subscription = new DeferredSubscription();
         stream.setOnCancelHandler(subscription::cancel);
         // The gateway may close the call itself, for example when the caller's credentials expire.
@@ -64,6 +67,16 @@ public final class WatchService {
             reply.onError(failure.getCause() == null ? failure : failure.getCause());
             return null;
         });
+    }
+
+    private CompletableFuture<NamespaceState> awaitState(WatchNodesRequest request, NamespaceRegistry namespace) {
+        // Include the current revision, because the feed receives a state slightly later than other reads do.
+        return ReadService.await(
+                namespace,
+                Longs.max(
+                        lastSeenRevision(request),
+                        ReadService.revision(request.getNotBefore(), registry),
+                        namespace.state().revision()));
     }
 
     /**

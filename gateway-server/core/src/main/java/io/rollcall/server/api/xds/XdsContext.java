@@ -5,12 +5,14 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.watch.Feed;
 import java.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
  * The gateway components that an {@link XdsApi} depends on.
  *
  * @param feed notifies the xDS streams of changes to each namespace's nodes and leader
+ * @param requireAnsweredWrites refuses a new stream if the feed lacks a write that the gateway has answered (R1)
  * @param nacks the listener for responses that clients reject
  * @param maxBufferedBytes returns the maximum number of response bytes that may be buffered for a namespace
  * @param timers a scheduler whose tasks must not block
@@ -18,6 +20,7 @@ import java.util.function.ToLongFunction;
  */
 public record XdsContext(
         Feed feed,
+        Consumer<NamespaceName> requireAnsweredWrites,
         NackListener nacks,
         ToLongFunction<NamespaceName> maxBufferedBytes,
         ScheduledExecutorService timers,

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * call uses the same method and carries the original caller's identity. If forwarding fails before the request was
  * sent, the call is refused with {@link Refusal#NOT_OWNER}.
  *
- * <p>A successful reply waits up to 3 s for this gateway to receive the change from etcd, so that the caller's next
- * read at this gateway includes the change.
+ * <p>Before this gateway relays a reply or a refusal, it ensures that later reads include the state on which the owner
+ * based it (R1). See {@link io.rollcall.server.registry.ReadBarrier#beforeAnswering}.
  *
  * <p>This interceptor runs immediately before the service, so the messages that it receives are already parsed.
  */
@@ -145,14 +145,14 @@ final class ForwardingInterceptor implements ServerInterceptor {
         @Override
         public void onClose(Status status, Metadata trailers) {
             R received = reply;
-            if (status.isOk() && received != null) {
-                // The change is durable, so the reply is sent even if this gateway does not catch up in time.
-                var unused = namespace
-                        .stateAtLeast(OwnerRevisionInterceptor.revisionIn(trailers))
-                        .whenCompleteAsync((state, timeout) -> send(received), replyExecutor);
-            } else {
-                RefusalStatus.close(call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
-            }
+            Runnable answer = status.isOk() && received != null
+                    ? () -> send(received)
+                    : () -> RefusalStatus.close(
+                            call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
+            var unused = namespace
+                    .barrier()
+                    .beforeAnswering(OwnerRevisionInterceptor.revisionIn(trailers))
+                    .thenRunAsync(answer, replyExecutor);
         }
 
         private void send(R received) {

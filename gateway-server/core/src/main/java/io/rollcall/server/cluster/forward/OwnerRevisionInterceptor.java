@@ -2,30 +2,43 @@ package io.rollcall.server.cluster.forward;
 
 import com.google.common.primitives.Longs;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.rollcall.peer.AdministratorAction;
 import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the namespace's revision to the trailers of a forwarded write, so that the {@link ForwardingInterceptor} of the
- * other gateway can wait for that revision without parsing the reply.
+ * Adds the namespace's revision to the trailers of a forwarded write or console action, so that the forwarding gateway
+ * can wait for that revision without parsing the reply (R1). A refusal also gets the revision, because it may reveal a
+ * change, such as the end of a session.
  */
 public final class OwnerRevisionInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> REVISION =
             Metadata.Key.of("rollcall-revision-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     private final Registry registry;
+    private final String service;
 
-    public OwnerRevisionInterceptor(Registry registry) {
+    /** @param service the full name of the gRPC service whose calls get the revision */
+    public OwnerRevisionInterceptor(Registry registry, String service) {
+        this.service = service;
         this.registry = registry;
     }
 
-    /** Returns the owner's revision, or 0 if the owner is an older version that does not send it. */
+    /** Returns the owner's revision, or 0 if the trailers do not contain it. */
     static long revisionIn(Metadata trailers) {
         byte[] revision = trailers.get(REVISION);
         return revision == null ? 0 : Longs.fromByteArray(revision);
@@ -34,16 +47,51 @@ public final class OwnerRevisionInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
-        return next.startCall(
-                new SimpleForwardingServerCall<>(call) {
-                    @Override
-                    public void close(Status status, Metadata trailers) {
-                        trailers.put(
-                                REVISION, Longs.toByteArray(namespace.state().revision()));
-                        super.close(status, trailers);
-                    }
-                },
-                headers);
+        if (!service.equals(call.getMethodDescriptor().getServiceName())) {
+            return next.startCall(call, headers);
+        }
+        StampedCall<Q, R> stamped = new StampedCall<>(call);
+        return new SimpleForwardingServerCallListener<>(next.startCall(stamped, headers)) {
+            @Override
+            public void onMessage(Q request) {
+                stamped.namespace = registry.of(
+                        request instanceof AdministratorAction action
+                                ? new NamespaceName(action.getNamespace())
+                                : CurrentCall.caller().namespace());
+                super.onMessage(request);
+            }
+        };
+    }
+
+    private static final class StampedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        /** Null until the request has arrived. */
+        private volatile @Nullable NamespaceRegistry namespace;
+
+        StampedCall(ServerCall<Q, R> call) {
+            super(call);
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (status.isOk()) {
+                super.close(status, withRevision(trailers));
+            } else if (status.getCause() instanceof RefusedException refused
+                    && refused.refusal().code() != Refusal.Code.UNAVAILABLE) {
+                // Convert the refusal here, because RefusalInterceptor would replace the trailers. An UNAVAILABLE
+                // refusal reveals no change, and its retry should not be delayed.
+                StatusRuntimeException converted = RefusalStatus.of(refused);
+                super.close(converted.getStatus(), withRevision(Objects.requireNonNull(converted.getTrailers())));
+            } else {
+                super.close(status, trailers);
+            }
+        }
+
+        private Metadata withRevision(Metadata trailers) {
+            NamespaceRegistry target = namespace;
+            if (target != null) {
+                trailers.put(REVISION, Longs.toByteArray(target.state().revision()));
+            }
+            return trailers;
+        }
     }
 }

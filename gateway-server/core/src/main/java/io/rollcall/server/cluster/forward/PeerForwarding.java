@@ -88,7 +88,7 @@ public final class PeerForwarding implements Forwarding {
 
     @Override
     public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
-        return network.links().act(action);
+        return new ActionForwarder(registry, network.links()).act(action);
     }
 
     @Override

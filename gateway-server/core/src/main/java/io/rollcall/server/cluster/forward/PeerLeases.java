@@ -70,7 +70,7 @@ final class PeerLeases implements RemoteLeases {
      * {@code outcome}, which is the owner's reply to a forwarded heartbeat.
      */
     private CompletableFuture<?> awaitLocalRevision(NamespaceName namespace, HeartbeatOutcome outcome) {
-        CompletableFuture<?> caughtUp = registry.of(namespace).stateAtLeast(outcome.getRevision());
+        CompletableFuture<?> caughtUp = registry.of(namespace).barrier().catchUp(outcome.getRevision());
         return caughtUp.isDone() ? caughtUp : caughtUp.thenRunAsync(() -> {}, deferredExecutor);
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster.peer;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,15 +55,18 @@ public final class PeerLink implements AutoCloseable {
     /**
      * Forwards an administrator's console action to the peer.
      *
+     * @param interceptor receives the call's trailers before the future completes
      * @return a future with the outcome. The future fails with a {@link io.rollcall.server.error.RefusedException} if
      *     the action definitely had no effect, or with a {@link TimeoutException} if the result is unknown.
      */
-    CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+    CompletableFuture<ActionOutcome> act(AdministratorAction action, ClientInterceptor interceptor) {
         CompletableFuture<ActionOutcome> result = new CompletableFuture<>();
-        PeerConsoleServiceGrpc.newStub(channel).act(action, new StreamObserver<>() {
+        PeerConsoleServiceGrpc.newStub(channel).withInterceptors(interceptor).act(action, new StreamObserver<>() {
+            private @Nullable ActionOutcome received;
+
             @Override
             public void onNext(ActionOutcome outcome) {
-                result.complete(outcome);
+                received = outcome;
             }
 
             @Override
@@ -74,7 +79,13 @@ public final class PeerLink implements AutoCloseable {
             }
 
             @Override
-            public void onCompleted() {}
+            public void onCompleted() {
+                if (received == null) {
+                    onError(Status.INTERNAL.asException());
+                } else {
+                    result.complete(received);
+                }
+            }
         });
         return result;
     }

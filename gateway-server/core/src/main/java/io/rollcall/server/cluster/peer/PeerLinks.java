@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster.peer;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
@@ -62,9 +63,9 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /** Forwards an administrator's console action to the namespace's owner. See {@link PeerLink#act}. */
-    public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+    public CompletableFuture<ActionOutcome> act(AdministratorAction action, ClientInterceptor interceptor) {
         try {
-            return link(new NamespaceName(action.getNamespace())).act(action);
+            return link(new NamespaceName(action.getNamespace())).act(action, interceptor);
         } catch (RefusedException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
@@ -161,6 +162,14 @@ public final class EtcdStore implements RegistryStore {
     /** Returns the negotiation of the format in which gateways write the registry. */
     public StoredFormat format() {
         return format;
+    }
+
+    /** Reads a namespace's latest revision from etcd, bypassing the replica. The read is linearizable. */
+    public long readRevision(NamespaceName namespace) throws IOException {
+        RangeResponse found = etcd.range(Requests.get(keys.commit(namespace)));
+        return found.getKvsCount() == 0
+                ? 0
+                : Commit.read(namespace, found.getKvs(0).getValue()).revision();
     }
 
     /** Returns the latest etcd revision that this gateway has applied. */

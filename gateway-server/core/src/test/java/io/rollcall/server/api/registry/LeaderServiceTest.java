@@ -13,6 +13,7 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.Registrations;
+import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.UpdateLeaderRequest;
@@ -172,7 +173,9 @@ class LeaderServiceTest {
     }
 
     private GetLeaderResponse getLeader() {
-        return alpha.invoke(ServedNamespace.node(1), alpha.leaders::getLeader);
+        return alpha.invoke(
+                ServedNamespace.node(1),
+                reply -> alpha.leaders.getLeader(GetLeaderRequest.getDefaultInstance(), reply));
     }
 
     /** Sends a leader report from the given node, using the node's id as its incarnation number (session id). */

@@ -15,6 +15,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
+import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeRequest;
@@ -179,7 +180,8 @@ class RegistryServiceTest {
         alpha.applyVerdict(Kind.EXPIRE, 5);
         alpha.applyVerdict(Kind.EXPIRE, 6);
         alpha.clock.advance(Duration.ofMillis(1_500));
-        GetStatsResponse stats = alpha.invoke(ServedNamespace.OPERATOR, alpha.service::getStats);
+        GetStatsResponse stats = alpha.invoke(
+                ServedNamespace.OPERATOR, reply -> alpha.service.getStats(GetStatsRequest.getDefaultInstance(), reply));
         assertThat(stats.getTotalNodes()).isEqualTo(6);
         assertThat(stats.getActiveNodes()).isEqualTo(4);
         assertThat(stats.getSuspectedNodes()).isEqualTo(1);

@@ -96,7 +96,7 @@ final class ServedNamespace implements AutoCloseable {
                 },
                 clock,
                 ticker);
-        leaders = new LeaderService(registry, leases, claims, clock);
+        leaders = new LeaderService(registry, leases, claims, Runnable::run, clock);
     }
 
     NamespaceRegistry namespace() {

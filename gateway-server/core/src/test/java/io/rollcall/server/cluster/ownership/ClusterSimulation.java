@@ -116,6 +116,7 @@ final class ClusterSimulation {
 
     private final ElectionChecker elections = new ElectionChecker(this::require);
     private final FreshnessChecker staleness = new FreshnessChecker(this::require);
+    private final ReadChecker reads = new ReadChecker(this::require, () -> truth.isEmpty() ? 0 : truth.lastKey());
     private final Map<Session, Long> endedAt = new HashMap<>();
     /** For each history branch (comparable to a PostgreSQL timeline), the id of the gateway that started the branch. */
     private final Map<Long, String> branches = new HashMap<>();
@@ -672,6 +673,11 @@ final class ClusterSimulation {
                 if (isSweeping && fitness.hasNamespace()) {
                     running.sweeper.sweep();
                 }
+                running.registry
+                        .registry()
+                        .of(ALPHA)
+                        .barrier()
+                        .verifyPositions(() -> running.cluster.store.readRevision(ALPHA));
             } catch (Killed | IOException e) {
                 logEvent(this + " failed: " + e.getMessage());
             } finally {
@@ -857,7 +863,6 @@ final class ClusterSimulation {
         private boolean isRegistered;
         private long idleUntil;
         private long revokedUntil;
-        private long seen;
         /**
          * The gateway that this client calls. As with a real client, the target does not change for as long as calls
          * succeed.
@@ -919,7 +924,7 @@ final class ClusterSimulation {
 
         private void sendRequest(Gateway.Process edge) {
             if (chance(0.1)) {
-                read(edge.registry.registry().of(ALPHA));
+                reads.read(node, edge.registry.registry().of(ALPHA), chance(0.1));
             }
             long current = incarnation;
             if (!isRegistered) {
@@ -951,7 +956,10 @@ final class ClusterSimulation {
         }
 
         private <R> CompletableFuture<R> change(Gateway.Process edge, Command<R> command) {
-            return forward(edge, owner -> owner.registry.registry().of(ALPHA).submit(CALLER, command));
+            return forward(edge, owner -> {
+                NamespaceRegistry atOwner = owner.registry.registry().of(ALPHA);
+                return reads.relay(node, edge.registry.registry().of(ALPHA), atOwner, atOwner.submit(CALLER, command));
+            });
         }
 
         /**
@@ -976,17 +984,6 @@ final class ClusterSimulation {
             });
         }
 
-        private void read(NamespaceRegistry alpha) {
-            CompletableFuture<NamespaceState> state = alpha.stateAtLeast(seen);
-            if (state.isDone() && !state.isCompletedExceptionally()) {
-                long revision = state.join().revision();
-                require(
-                        revision >= seen,
-                        "W1: node " + node + " read revision " + seen + " and then the older revision " + revision);
-                seen = revision;
-            }
-        }
-
         private void checkReply(PendingCall call) {
             CompletableFuture<?> reply = call.reply();
             if (!reply.isDone()) {
@@ -1005,7 +1002,6 @@ final class ClusterSimulation {
                         committed != null,
                         "D1: " + session + " received a registration reply for the uncommitted revision "
                                 + registration.node().revision());
-                seen = Math.max(seen, registration.state().revision());
                 isRegistered = call.incarnation() == incarnation;
                 elections.registered(registration);
                 return;

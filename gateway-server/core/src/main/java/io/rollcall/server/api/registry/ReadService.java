@@ -1,0 +1,72 @@
+package io.rollcall.server.api.registry;
+
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.Replies;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.ReadBarrier;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.v1.Position;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Implements the step that all gRPC reads share: waiting for the position in {@code not_before} (R1). */
+public final class ReadService {
+    private ReadService() {}
+
+    /**
+     * Returns the revision that a read must include, or 0 if the position belongs to another registry. The branch is
+     * not needed, and would not suffice: an unknown branch may be lost, or may be that of a new owner whose changes
+     * have not arrived yet. {@link ReadBarrier#verifyPositions} distinguishes these cases.
+     *
+     * @throws io.rollcall.server.error.RefusedException if the revision is negative
+     */
+    public static long revision(Position notBefore, Registry registry) {
+        long revision = notBefore.getRevision();
+        if (revision < 0) {
+            throw Refusal.BAD_FIELD.because("not_before.revision: " + revision + " (expected: 0 or more)");
+        }
+        return revision > 0 && notBefore.getRegistryId().equals(registry.id()) ? revision : 0;
+    }
+
+    /**
+     * Returns the state for the current call, as {@link ReadBarrier#read} does. If the call is canceled, the wait ends
+     * and the future never completes. Every wait thus belongs to an open call, and the namespace's quota on open calls
+     * bounds the waits (I4).
+     */
+    public static CompletableFuture<NamespaceState> await(NamespaceRegistry namespace, long seenRevision) {
+        CompletableFuture<NamespaceState> state = namespace.barrier().read(seenRevision);
+        if (state.isDone()) {
+            return state;
+        }
+        Context.current().addListener(canceled -> state.cancel(false), Runnable::run);
+        return state.exceptionallyCompose(failure -> failure instanceof CancellationException
+                ? new CompletableFuture<>()
+                : CompletableFuture.failedFuture(failure));
+    }
+
+    /**
+     * Replies to the current call from a state that includes the position.
+     *
+     * @param deferredExecutor sends the reply if the read had to wait, to keep that work off the writer thread
+     */
+    static <M> void reply(
+            Registry registry,
+            Position notBefore,
+            StreamObserver<M> reply,
+            Function<NamespaceState, M> toReply,
+            Executor deferredExecutor) {
+        CompletableFuture<NamespaceState> state =
+                await(registry.of(CurrentCall.caller().namespace()), revision(notBefore, registry));
+        if (state.isDone() && !state.isCompletedExceptionally()) {
+            Replies.send(reply, toReply.apply(state.join()));
+        } else {
+            Replies.send(reply, state, toReply, deferredExecutor);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the reads of one namespace from going back in time while this gateway's copy lags behind a shared store (R1). A
+ * read must include two revisions:
+ *
+ * <ul>
+ * <li>The revision of every write that this gateway has answered. See {@link #beforeAnswering}.
+ * <li>The revision that the caller claims to have seen. That revision may be made up, or lost in a restore, so it
+ *     delays only the caller's own read, and only until the store has been {@linkplain #verifyPositions checked}.
+ * </ul>
+ *
+ * <p>Thread-safe. The returned futures may complete on the registry's writer thread, or on a timer thread.
+ */
+public final class ReadBarrier {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final NamespaceRegistry namespace;
+    private final Timeout timeout;
+    /** Sorted by revision, so that waiters for a distant revision cost the shared writer thread nothing (I4). */
+    private final Set<Waiter> waiters = new ConcurrentSkipListSet<>(
+            Comparator.comparingLong(Waiter::revision).thenComparingLong(Waiter::number));
+
+    private final AtomicLong waiterCount = new AtomicLong();
+    /** The highest revision of a write that this gateway answered before it had received the write from the store. */
+    private final AtomicLong answeredRevision = new AtomicLong();
+    /** The latest revision that the registry listeners, and therefore new watches, have received. */
+    private volatile long appliedRevision;
+
+    /** Limits how long a call waits for this gateway to catch up. */
+    @FunctionalInterface
+    interface Timeout {
+        Timeout THREE_SECONDS = wait -> {
+            var unused = wait.orTimeout(3, TimeUnit.SECONDS);
+        };
+
+        /** Arranges for the future to fail if it does not complete in time. */
+        void limit(CompletableFuture<?> wait);
+    }
+
+    /** Reads a namespace's latest revision from the store, with a linearizable read. */
+    @FunctionalInterface
+    public interface StoredRevision {
+        long read() throws IOException;
+    }
+
+    /** @param isUnverified whether the revision came from a client, and therefore may not exist */
+    private record Waiter(long revision, long number, boolean isUnverified, CompletableFuture<NamespaceState> state) {}
+
+    ReadBarrier(NamespaceRegistry namespace, long revision, Timeout timeout) {
+        this.namespace = namespace;
+        this.appliedRevision = revision;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Returns the state for a read, after waiting for this gateway to catch up if necessary. Canceling the future ends
+     * the wait.
+     *
+     * @param seenRevision the highest revision of this registry that the caller claims to have seen, or 0
+     * @return a future that fails with {@link Refusal#GATEWAY_BEHIND} if this gateway does not catch up in time
+     */
+    public CompletableFuture<NamespaceState> read(long seenRevision) {
+        long answered = answeredRevision.get();
+        long required = Math.max(seenRevision, answered);
+        return hasReached(required)
+                ? CompletableFuture.completedFuture(namespace.state())
+                : await(required, seenRevision > answered, () -> refusal(Refusal.GATEWAY_BEHIND, required));
+    }
+
+    /**
+     * Returns the state for a read that cannot wait.
+     *
+     * @throws RefusedException if the state lacks a write that this gateway has answered
+     */
+    public NamespaceState readNow() {
+        long answered = answeredRevision.get();
+        if (!hasReached(answered)) {
+            throw refusal(Refusal.GATEWAY_BEHIND, answered);
+        }
+        return namespace.state();
+    }
+
+    /**
+     * Waits for a revision that the namespace's owner has reported.
+     *
+     * @return a future that fails with {@link Refusal#NOT_OWNER} if this gateway does not catch up in time
+     */
+    public CompletableFuture<NamespaceState> catchUp(long ownerRevision) {
+        return hasReached(ownerRevision)
+                ? CompletableFuture.completedFuture(namespace.state())
+                : await(ownerRevision, false, () -> refusal(Refusal.NOT_OWNER, ownerRevision));
+    }
+
+    /**
+     * Returns a future that completes when this gateway may relay the owner's reply to a write. Normally this gateway
+     * catches up first, so that no read has to wait. Otherwise the reply is relayed anyway, because the write is
+     * durable, and all reads of the namespace wait for the revision instead.
+     *
+     * @return a future with whether this gateway has caught up. The future never fails
+     */
+    public CompletableFuture<Boolean> beforeAnswering(long ownerRevision) {
+        return catchUp(ownerRevision).handle((state, timedOut) -> {
+            answeredRevision.accumulateAndGet(ownerRevision, Math::max);
+            return timedOut == null;
+        });
+    }
+
+    /**
+     * Releases the reads that wait for a revision that the store does not have. The caller cannot have seen such a
+     * revision in the current history, so its read waits only for the store's latest revision. Blocks while it reads
+     * the store, which it does at most once, however many reads are waiting.
+     */
+    public void verifyPositions(StoredRevision store) throws IOException {
+        // Collect the waiters first. A caller that arrives during the read may refer to a later commit.
+        List<Waiter> unverified = waiters.stream().filter(Waiter::isUnverified).toList();
+        if (!unverified.isEmpty()) {
+            long latest = Math.max(store.read(), answeredRevision.get());
+            unverified.stream()
+                    .filter(waiter -> waiter.revision() > latest)
+                    .forEach(waiter -> add(latest, false, waiter.state()));
+        }
+    }
+
+    /** Called after the registry listeners have been notified of a new state. */
+    void applied(long revision) {
+        appliedRevision = revision;
+        completeWaiters();
+    }
+
+    /** Returns the number of pending waits, for tests. */
+    int waiting() {
+        return waiters.size();
+    }
+
+    private boolean hasReached(long revision) {
+        return revision <= appliedRevision || (revision > namespace.state().revision() && namespace.hasLatestState());
+    }
+
+    private CompletableFuture<NamespaceState> await(
+            long revision, boolean isUnverified, Supplier<RefusedException> late) {
+        CompletableFuture<NamespaceState> reached = new CompletableFuture<>();
+        timeout.limit(reached);
+        add(revision, isUnverified, reached);
+        CompletableFuture<NamespaceState> result =
+                reached.exceptionallyCompose(timedOut -> CompletableFuture.failedFuture(late.get()));
+        var unused = result.whenComplete((state, canceled) -> reached.cancel(false));
+        return result;
+    }
+
+    private void add(long revision, boolean isUnverified, CompletableFuture<NamespaceState> reached) {
+        Waiter waiter = new Waiter(revision, waiterCount.incrementAndGet(), isUnverified, reached);
+        waiters.add(waiter);
+        var unused = reached.whenComplete((state, failure) -> waiters.remove(waiter));
+        completeWaiters(); // The revision may have been applied just before the waiter was added.
+    }
+
+    private void completeWaiters() {
+        for (Waiter waiter : waiters) {
+            if (waiter.revision() > appliedRevision) {
+                return;
+            }
+            waiter.state().complete(namespace.state());
+        }
+    }
+
+    private static RefusedException refusal(Refusal reason, long revision) {
+        return reason.because(
+                        "revision " + revision + " has not reached this gateway yet; retry, or use another gateway")
+                .retryAfter(RETRY_DELAY);
+    }
+}
