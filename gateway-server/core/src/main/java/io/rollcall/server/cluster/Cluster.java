@@ -97,6 +97,9 @@ public interface Cluster extends Reloadable, AutoCloseable {
      */
     Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads);
 
+    /** Starts to compare the trust policies with those of the other gateways, and to raise alarms if they differ. */
+    void compareTrust(TrustPolicies policies);
+
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
     void advertise(int nodePort, int consolePort);
 

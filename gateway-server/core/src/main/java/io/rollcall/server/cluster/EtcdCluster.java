@@ -80,6 +80,7 @@ final class EtcdCluster implements Cluster {
     private final EtcdMaintenance maintenance;
     private final FreshnessMonitor freshnessMonitor;
     private final PositionVerifier positions;
+    private final TrustComparison trust;
     private final Membership membership;
     private final AbsentGateways absent;
     private final SlotClaimer slots;
@@ -120,7 +121,11 @@ final class EtcdCluster implements Cluster {
         membership = new Membership(keys, self, ticker);
         absent = new AbsentGateways(etcd, keys, membership, alarms, clock);
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
-        store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, absent, slots), random, time);
+        PublishedDigests digests = new PublishedDigests(
+                etcd, keys, self, () -> isParticipating() ? lease.current().id() : 0);
+        trust = new TrustComparison(
+                config, digests, membership, new TrustMismatchAlarms(alarms, ticker), maintenanceTimer);
+        store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, absent, slots, digests), random, time);
         lease.acquire();
         consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness());
         resources.register(consoleStore::close);
@@ -159,6 +164,10 @@ final class EtcdCluster implements Cluster {
         List.of(background, positions.timer(), probeTimer, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
+    }
+
+    private boolean isParticipating() {
+        return loop.isParticipating();
     }
 
     static void checkCredentials(GatewayConfig config, Clock clock) throws IOException {
@@ -217,8 +226,14 @@ final class EtcdCluster implements Cluster {
             return Forwarding.NONE;
         }
         PeerNetwork network = new PeerNetwork(config, peers, audit.access(), audit.refusals(), reports, clock, ticker);
+        trust.includePeers(network::trustMaterial);
         ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());
         return new PeerForwarding(config, network, peers, replicas, registry, leases, threads, ticker);
+    }
+
+    @Override
+    public void compareTrust(TrustPolicies policies) {
+        trust.start(policies);
     }
 
     @Override
@@ -260,6 +275,7 @@ final class EtcdCluster implements Cluster {
     public void configure(GatewayConfig changed) {
         fitness.configure(changed);
         publisher.reportSettings(config.clusterWideSettings(changed));
+        trust.configure(changed);
     }
 
     @Override

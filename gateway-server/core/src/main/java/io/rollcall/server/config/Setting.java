@@ -325,12 +325,13 @@ public final class Setting<T> {
             "1h",
             "Interval at which token signing keys are fetched from JWKS URLs.");
     public static final Setting<Duration> JWKS_OUTAGE_TOLERANCE = duration(
-            "jwks-outage-tolerance",
-            ReloadMode.LIVE,
-            "1h",
-            "1s",
-            "7d",
-            "How long the last fetched signing keys remain valid while their JWKS URL is unavailable.");
+                    "jwks-outage-tolerance",
+                    ReloadMode.LIVE,
+                    "1h",
+                    "1s",
+                    "7d",
+                    "How long the last fetched signing keys remain valid while their JWKS URL is unavailable.")
+            .clusterWide();
     public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
             "max-connection-age",
             ReloadMode.AT_START,
@@ -356,11 +357,12 @@ public final class Setting<T> {
             "Maximum number of open connections on the node port, across all namespaces. The default is"
                     + " lowered if necessary to fit the open file limit of the process.");
     public static final Setting<String> TLS_MIN_VERSION = oneOf(
-            "tls-min-version",
-            ReloadMode.AT_START,
-            "1.2",
-            List.of("1.2", "1.3"),
-            "Minimum TLS version accepted on the node port.");
+                    "tls-min-version",
+                    ReloadMode.AT_START,
+                    "1.2",
+                    List.of("1.2", "1.3"),
+                    "Minimum TLS version accepted on the node port.")
+            .clusterWide();
     public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
             "handshake-timeout",
             ReloadMode.AT_START,

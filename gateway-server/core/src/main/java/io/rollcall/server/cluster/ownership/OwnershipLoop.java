@@ -92,7 +92,8 @@ public final class OwnershipLoop {
         }
     }
 
-    private boolean isParticipating() {
+    /** Returns whether this gateway may write to etcd, which it may not after it has stopped replicating. */
+    public boolean isParticipating() {
         return !store.isRolledBack() && !store.isOutdated();
     }
 

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusalListener;
@@ -98,6 +99,11 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     /** Returns the interceptor that admits only the running gateways of this gateway cluster. */
     public ServerInterceptor authentication() {
         return authentication;
+    }
+
+    /** Returns the peer CAs and CRLs that are in effect. */
+    public TrustMaterial trustMaterial() {
+        return trust.material();
     }
 
     public EventLoops eventLoops() {

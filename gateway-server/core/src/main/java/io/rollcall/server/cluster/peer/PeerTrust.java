@@ -62,6 +62,11 @@ public final class PeerTrust {
         active = new Loaded(active.generation + 1, loaded);
     }
 
+    /** Returns the peer CAs and CRLs that are in effect. */
+    TrustMaterial material() {
+        return active.material;
+    }
+
     /** Raises or clears the alarms about expired peer CAs, and about outdated or unverified peer CRLs. */
     public void updateAlarms(Alarms alarms) {
         new TrustAlarms(alarms, Optional.empty()).update(active.material, clock.instant());

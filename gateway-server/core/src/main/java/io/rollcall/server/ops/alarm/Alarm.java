@@ -124,6 +124,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         SETTINGS_MISMATCH,
         /**
+         * Gateways have had different CAs, CRLs, signing keys or authentication settings for over a minute, for a
+         * namespace, the peer port or the console. A caller that one gateway refuses may be admitted by another.
+         */
+        TRUST_MISMATCH,
+        /**
          * Another gateway disappeared without a graceful shutdown, or the only other gateway has been stopped for ten
          * minutes. Start that gateway, or dismiss it on the console's Gateways page.
          */

@@ -15,6 +15,7 @@ import java.util.Optional;
  *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
  *   w/gateway/ID      a running gateway; attached to its lease
  *   w/last/ID         a copy of a gateway's latest w/gateway/ID, which outlasts the lease
+ *   w/trust/ID/f      one of the shards of a running gateway's trust digests; attached to its lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
@@ -92,6 +93,14 @@ public record EtcdKeys(String prefix) {
     /** Returns the key of a gateway's roster entry. For an empty id, returns the prefix of these keys. */
     public ByteString roster(String id) {
         return key("g/" + id);
+    }
+
+    public ByteString trustDigests() {
+        return key("w/trust/");
+    }
+
+    public ByteString trustDigests(String gateway, int shard) {
+        return key("w/trust/" + gateway + "/" + Integer.toHexString(shard));
     }
 
     ByteString compacted() {
