@@ -2,6 +2,7 @@
 @import io.rollcall.adminui.page.PageLayout
 @param PageLayout layout
 @param Content navigation
+@param Content banner
 @param Content revision = null
 @param Content api = null
 @param Content content
@@ -59,6 +60,7 @@
             </div>
         </details>
         </div>
+        ${banner}
     </div>
     <main id="content" tabindex="-1" data-page="${layout.active()}" data-events="${layout.events()}">
         ${content}

@@ -38,6 +38,7 @@ import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.page.ErrorPages;
 import io.rollcall.adminui.page.MalformedRequests;
 import io.rollcall.adminui.page.Pages;
+import io.rollcall.adminui.page.StaleStateFilter;
 import io.rollcall.adminui.security.SecurityPage;
 import io.rollcall.adminui.signin.AccountPage;
 import io.rollcall.adminui.signin.ApiTokenAuthenticator;
@@ -45,10 +46,12 @@ import io.rollcall.adminui.signin.AttemptCookies;
 import io.rollcall.adminui.signin.AuthFilter;
 import io.rollcall.adminui.signin.ConsoleCallers;
 import io.rollcall.adminui.signin.ConsoleOrigin;
+import io.rollcall.adminui.signin.FailFastStore;
 import io.rollcall.adminui.signin.OidcSignInPage;
 import io.rollcall.adminui.signin.PasswordPage;
 import io.rollcall.adminui.signin.Sessions;
 import io.rollcall.adminui.signin.SignInPage;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.https.ClientLimits;
 import io.rollcall.https.HttpsConnector;
 import io.rollcall.https.HttpsServer;
@@ -194,12 +197,16 @@ public final class AdminConsole implements AutoCloseable {
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
         Sessions sessions = new Sessions(
-                store, accounts, settings.oidc().map(OidcSettings::version).orElse(""), random, clock);
+                new FailFastStore(store, backend),
+                accounts,
+                settings.oidc().map(OidcSettings::version).orElse(""),
+                random,
+                clock);
         ConsoleOrigin origin = new ConsoleOrigin(settings.externalUrl());
         Optional<AttemptCookies> attempts =
                 settings.oidc().isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
         ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
-        Pages pages = new Pages(assets, settings.isClustered(), broadcaster::tick);
+        Pages pages = new Pages(assets, backend, settings.isClustered(), broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
@@ -222,6 +229,7 @@ public final class AdminConsole implements AutoCloseable {
 
             SecurityHeaders.register(config.routes);
             MalformedRequests.register(config.routes);
+            new StaleStateFilter(backend, pages, endpoints).register(config.routes);
             new AuthFilter(sessions, tokenAuthenticator, backend, audit, origin, pathsWithoutSession(endpoints))
                     .register(config.routes);
             assets.register(config.routes);
@@ -334,6 +342,17 @@ public final class AdminConsole implements AutoCloseable {
      */
     public Optional<Path> passwordFile() {
         return accounts.passwordFile();
+    }
+
+    /**
+     * Returns whether a user who is signed in at another gateway may remove nodes from the namespace and reset it.
+     * Always true for an OIDC user, whose roles are stored only in the user's session.
+     */
+    public boolean mayOperate(String user, String namespace) {
+        return Sessions.isOidcUser(user)
+                || accounts.find(user)
+                        .filter(account -> account.access().allows(Role.OPERATOR, namespace))
+                        .isPresent();
     }
 
     /** Closes all event streams and stops listening. Idempotent. */

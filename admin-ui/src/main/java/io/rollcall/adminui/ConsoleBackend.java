@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * consistent snapshot. For example, the nodes, counts and leader in a {@link NamespaceDetail} all come from the same
  * revision.
  */
-public interface ConsoleBackend {
+public interface ConsoleBackend extends StateFreshness {
 
     /** A reserved name that is used in place of a namespace name to refer to the gateway itself. */
     String GATEWAY = "gateway";

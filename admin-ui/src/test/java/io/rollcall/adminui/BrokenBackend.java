@@ -18,6 +18,16 @@ final class BrokenBackend implements ConsoleBackend {
     }
 
     @Override
+    public Duration stateAge() {
+        return Duration.ZERO;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return false;
+    }
+
+    @Override
     public List<NamespaceSummary> namespaces() {
         return List.of();
     }

@@ -42,7 +42,7 @@ public final class ConsoleFixture implements AutoCloseable {
     final RecordingAudit audit = new RecordingAudit();
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
-    private final FakeConsoleStore store;
+    final FakeConsoleStore store;
     public final Certificates certificates;
     public final Path data;
     public final AdminConsole console;

@@ -36,6 +36,8 @@ public final class FakeBackend implements ConsoleBackend {
 
     private volatile List<Issue> attention = List.of();
     private final FakeOverview overview = new FakeOverview(this);
+    public volatile Duration stateAge = Duration.ZERO;
+    public volatile boolean isBehind;
     public volatile Instant startedAt = Instant.now().minusSeconds(3_725);
 
     @Override
@@ -47,6 +49,16 @@ public final class FakeBackend implements ConsoleBackend {
                 startedAt,
                 Duration.between(startedAt, Instant.now()),
                 attention);
+    }
+
+    @Override
+    public Duration stateAge() {
+        return stateAge;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return isBehind;
     }
 
     @Override

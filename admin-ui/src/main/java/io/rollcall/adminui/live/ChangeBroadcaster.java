@@ -133,7 +133,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
     }
 
     private void tickOnce() {
-        streams().stream().filter(stream -> !stream.isPermitted()).forEach(EventStream::close);
+        boolean isBehind = backend.isBehind();
+        streams().stream().filter(stream -> isBehind || !stream.isPermitted()).forEach(EventStream::close);
         long now = ticker.read();
         boolean isAgeRefreshDue =
                 now - lastAgeRefresh >= timings.ageRefreshInterval().toNanos();

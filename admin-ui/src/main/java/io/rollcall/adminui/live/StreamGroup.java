@@ -35,6 +35,8 @@ final class StreamGroup {
     private long nextEventTime;
     private long revision;
     private long nodeCount;
+    /** Whether the group's pages may show the banner about stale state, which a refresh must update or remove. */
+    private boolean hasBanner;
 
     /**
      * @param minIntervalNanos the minimum interval between two change events, in nanoseconds
@@ -81,6 +83,7 @@ final class StreamGroup {
         followed.stream()
                 .filter(summary -> scope.access().canView(summary.name()))
                 .forEach(summary -> updateSummary(summary.name(), summary));
+        hasBanner |= !gateway.stateAge().isZero();
         streams.add(stream);
         stream.offer(SseEvents.event("hello", revision));
     }
@@ -101,8 +104,11 @@ final class StreamGroup {
      * @param now the current time on the monotonic clock, in nanoseconds
      */
     void notifyStreams(boolean isAgeRefreshDue, ConsoleBackend gateway, long now) {
+        boolean isStale = !gateway.stateAge().isZero();
+        hasBanner |= isStale;
         if (pendingChanges.isEmpty()) {
-            if (isAgeRefreshDue && nodeCount > 0) {
+            if (isAgeRefreshDue && (nodeCount > 0 || hasBanner)) {
+                hasBanner = isStale;
                 send(SseEvents.event("age", revision));
             }
         } else if (now - nextEventTime >= 0) {

@@ -6,8 +6,10 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.javalin.http.Context;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.StateFreshness;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ public final class Pages {
     private final TemplateEngine templates = TemplateEngine.createPrecompiled(
             null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.adminui.jte");
     private final Assets assets;
+    private final StateFreshness gateway;
     private final List<Navigation.Entry> navigation;
     private final RefreshHandler refreshes;
 
@@ -30,8 +33,9 @@ public final class Pages {
      * @param tick returns a number that increases whenever the pages of users with the given roles need to refresh.
      *     Each increase invalidates the cached renderings.
      */
-    public Pages(Assets assets, boolean isClustered, ToLongFunction<Access> tick) {
+    public Pages(Assets assets, StateFreshness gateway, boolean isClustered, ToLongFunction<Access> tick) {
         this.assets = assets;
+        this.gateway = gateway;
         this.navigation = Navigation.entries(isClustered);
         this.refreshes = new RefreshHandler(tick);
     }
@@ -49,6 +53,7 @@ public final class Pages {
             Map<String, Object> parameters = new HashMap<>();
             parameters.put("layout", layout(ctx, page.title(), page.active(), page.events()));
             parameters.put("navigation", rendered.navigation().content());
+            parameters.put("banner", rendered.banner().content());
             parameters.put("revision", rendered.revision().content());
             parameters.put("api", rendered.api().content());
             parameters.put("content", rendered.content());
@@ -74,7 +79,9 @@ public final class Pages {
     /** Renders a page without the navigation bar, for users who are not signed in. */
     public void renderPlain(Context ctx, String title, String template, Object model) {
         Content content = output -> templates.render(template, model, output);
-        ctx.html(render("plain.jte", Map.of("title", title, "assets", assets, "content", content)));
+        ctx.html(render(
+                "plain.jte",
+                Map.of("title", title, "assets", assets, "banner", banner().content(), "content", content)));
     }
 
     void renderError(Context ctx, ErrorReport report) {
@@ -102,6 +109,7 @@ public final class Pages {
         parameters.put("layout", layout(ctx, title, active, ""));
         parameters.put(
                 "navigation", navigation(Viewer.of(ctx).backend(), active).content());
+        parameters.put("banner", banner().content());
         parameters.put("content", (Content) output -> templates.render(template, model, output));
         return parameters;
     }
@@ -109,6 +117,7 @@ public final class Pages {
     private RenderedView render(ConsoleBackend backend, View view) {
         return new RenderedView(
                 navigation(backend, view.active()),
+                banner(),
                 render(new Part("live-revision", "part/revision.jte", view.revision())),
                 api(backend, view.api()),
                 view.parts().stream().map(this::render).toList());
@@ -116,6 +125,11 @@ public final class Pages {
 
     private RenderedPart navigation(ConsoleBackend backend, String active) {
         return render(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, backend.namespaces())));
+    }
+
+    /** A gateway that is behind shows only an error page, which needs no banner. */
+    private RenderedPart banner() {
+        return render(new Part("stale", "part/stale.jte", gateway.isBehind() ? Duration.ZERO : gateway.stateAge()));
     }
 
     private RenderedPart render(Part part) {

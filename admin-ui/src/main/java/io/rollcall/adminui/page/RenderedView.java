@@ -7,13 +7,19 @@ import java.util.stream.Stream;
 
 /**
  * An automatically refreshing page, rendered as HTML. It is divided into parts, which are sections that are refreshed
- * independently. Three parts belong to the layout that all pages share, and the rest are the page's own content.
+ * independently. Four parts belong to the layout that all pages share, and the rest are the page's own content.
  *
  * @param navigation the navigation bar, which includes the namespace and node counts
+ * @param banner the warning that the gateway's state is stale, which is empty while the state is current
  * @param revision the revision number in the page header
  * @param api the content of the "API" menu, whose URLs include the page's current filter
  */
-record RenderedView(RenderedPart navigation, RenderedPart revision, RenderedPart api, List<RenderedPart> parts) {
+record RenderedView(
+        RenderedPart navigation,
+        RenderedPart banner,
+        RenderedPart revision,
+        RenderedPart api,
+        List<RenderedPart> parts) {
 
     Content content() {
         return output -> parts.forEach(part -> part.content().writeTo(output));
@@ -32,6 +38,6 @@ record RenderedView(RenderedPart navigation, RenderedPart revision, RenderedPart
     }
 
     private Stream<RenderedPart> all() {
-        return Stream.concat(Stream.of(navigation, revision, api), parts.stream());
+        return Stream.concat(Stream.of(navigation, banner, revision, api), parts.stream());
     }
 }

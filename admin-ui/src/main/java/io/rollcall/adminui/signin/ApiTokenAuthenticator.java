@@ -51,9 +51,15 @@ public final class ApiTokenAuthenticator {
         }
     }
 
-    /** Returns whether the secret is that of a valid API token which has a role in all namespaces. */
+    /**
+     * Returns whether the secret is that of a valid API token which has a role in all namespaces. Returns false while
+     * the gateway is behind, because the token may have been removed at another gateway (I2).
+     */
     public boolean isValidForAllNamespaces(String secret) {
-        return tokens.find(secret).filter(token -> token.access().canViewAll()).isPresent();
+        return !gateway.isBehind()
+                && tokens.find(secret)
+                        .filter(token -> token.access().canViewAll())
+                        .isPresent();
     }
 
     /** Returns the name that stands for the token where a user's name is expected. */

@@ -123,6 +123,11 @@ public final class Sessions {
                 .orElseThrow();
     }
 
+    /** Returns whether the name is that of an OIDC user, who has no console account. */
+    public static boolean isOidcUser(String user) {
+        return user.startsWith(OIDC_USER_PREFIX);
+    }
+
     /** Returns the name that identifies an OIDC user in sessions, limits and the audit log. */
     static String nameOf(OidcUser user) {
         return OIDC_USER_PREFIX + user.subject();
@@ -209,7 +214,7 @@ public final class Sessions {
      * be confused, because an OIDC user's name contains a slash and an account name cannot.
      */
     private String version(String user) {
-        return user.startsWith(OIDC_USER_PREFIX)
+        return isOidcUser(user)
                 ? oidcVersion
                 : accounts.find(user).map(Account::version).orElse("");
     }

@@ -5,6 +5,7 @@ import io.rollcall.adminui.ConsoleAdmission;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,6 +45,16 @@ final class PermittedBackend implements ConsoleBackend {
                         view.startedAt(),
                         view.uptime(),
                         List.of());
+    }
+
+    @Override
+    public Duration stateAge() {
+        return gateway.stateAge();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return gateway.isBehind();
     }
 
     @Override

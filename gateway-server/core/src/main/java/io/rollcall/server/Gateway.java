@@ -62,6 +62,7 @@ import io.rollcall.server.transport.EventLoops;
 import io.rollcall.server.transport.GrpcEndpoint;
 import io.rollcall.server.transport.TlsLibrary;
 import io.rollcall.server.watch.Feed;
+import io.rollcall.server.watch.StateAgeNotifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -200,6 +201,7 @@ public final class Gateway implements AutoCloseable {
         watchdog = new Watchdog(dependencies.watchdogLimit(), serving);
         threads = lifecycle.register(new SharedExecutors(watchdog));
         cluster = lifecycle.register(Cluster.open(config, dataDir, alarms, clock, ticker));
+        RegistryStore store = dependencies.storeDecorator().apply(cluster.registryStore());
         audit = cluster.audit();
         audit.onEvent(consoleChanges::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
@@ -219,7 +221,15 @@ public final class Gateway implements AutoCloseable {
             consoleChanges.reported(Optional.of(namespace));
         });
         auth = Auth.start(
-                config.identity(), policies, quotas::maxConnections, audit.access(), reports, threads, clock, ticker);
+                config.identity(),
+                policies,
+                quotas::maxConnections,
+                audit.access(),
+                store.freshness(),
+                reports,
+                threads,
+                clock,
+                ticker);
 
         // The registry, and the listeners that follow its changes
         leases = new Leases(ticker);
@@ -230,7 +240,6 @@ public final class Gateway implements AutoCloseable {
         List<RegistryListener> listeners = new ArrayList<>(
                 List.of(leases, claims, feed, lastHour, consoleChanges, audit.namespaces(), duplicates));
         listeners.addAll(dependencies.extraListeners());
-        RegistryStore store = dependencies.storeDecorator().apply(cluster.registryStore());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
         cluster.join(registry, policies);
@@ -308,7 +317,7 @@ public final class Gateway implements AutoCloseable {
                 nodePort.interceptors().ofPeerPort(),
                 service.forwardedWrites(nodePort.interceptors()),
                 service.renewer(),
-                actions);
+                actions.forwarded(console::mayOperate));
         lifecycle.register(nodePort.endpoint()).start();
         lifecycle.register(() -> forwarding.drain(nodePort::disconnectNodes));
         // The feed closes before the node port, so that it can notify watchers while their connections are open.
@@ -340,6 +349,7 @@ public final class Gateway implements AutoCloseable {
         OpenFilesAlarm openFiles = new OpenFilesAlarm(alarms, OpenFiles::count, OpenFiles.limit());
         threads.repeat(openFiles::check, Duration.ofSeconds(1));
         threads.repeat(feed::notifyProgress, Duration.ofSeconds(5));
+        threads.repeat(new StateAgeNotifier(feed, registry.freshness())::check, StateAgeNotifier.CHECK_INTERVAL);
         threads.repeat(readiness::updateGrpcHealth, Duration.ofMillis(200));
         threads.repeat(this::disconnectNodesIfOutdated, Duration.ofMillis(200));
         threads.repeat(

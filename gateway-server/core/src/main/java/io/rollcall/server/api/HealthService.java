@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.error.Replies;
 import io.rollcall.server.ops.health.Readiness;
 import io.rollcall.server.ops.system.Version;
@@ -26,13 +27,16 @@ public final class HealthService {
         this.registry = registry;
         this.readiness = readiness;
         this.clock = clock;
-        this.envelope = new ReplyEnvelope(registry.id());
+        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
     }
 
     public void healthCheck(StreamObserver<HealthCheckResponse> reply) {
         if (!readiness.isServing()) {
             throw Refusal.SHUTTING_DOWN.because(
                     "the gateway is shutting down; connect to another gateway or retry later");
+        }
+        if (registry.freshness().isBehind()) {
+            throw RefusedException.gatewayBehind();
         }
         NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
         if (!readiness.acceptsWrites(namespace)) {

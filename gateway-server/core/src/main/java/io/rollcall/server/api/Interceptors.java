@@ -10,7 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.PeerConsoleServiceGrpc;
-import io.rollcall.server.auth.Authenticator;
+import io.rollcall.server.auth.Auth;
 import io.rollcall.server.auth.access.AccessInterceptor;
 import io.rollcall.server.auth.access.MethodPermissions;
 import io.rollcall.server.auth.access.SubjectInterceptor;
@@ -59,7 +59,7 @@ public final class Interceptors {
     /** @param refusals converts, throttles and audits the refusals on the node port */
     Interceptors(
             RefusalInterceptor refusals,
-            Authenticator authenticator,
+            Auth auth,
             ConnectionIdentifier connections,
             MethodPermissions permissions,
             AdmissionInterceptor admission,
@@ -71,9 +71,9 @@ public final class Interceptors {
                 new RefusalInterceptor(
                         new SecureRandom(), RefusalThrottle.none(), RefusalListener.NOOP, ReplyBudget.UNLIMITED),
                 PEER_PORT);
-        add(new IdentityInterceptor(authenticator, permissions::credentials), NODE_PORT);
+        add(new IdentityInterceptor(auth.authenticator(), permissions::credentials), NODE_PORT);
         forwarding.authenticatePeers().ifPresent(step -> add(step, PEER_PORT));
-        add(new ForwardedCallerInterceptor(), FORWARDED_WRITES);
+        add(new ForwardedCallerInterceptor(auth.policies()::isBlocked), FORWARDED_WRITES);
         add(new ServedNamespaceInterceptor(registry), FORWARDED_WRITES);
         add(new AccessInterceptor(permissions), NODE_PORT, FORWARDED_WRITES);
         add(admission, NODE_PORT, FORWARDED_WRITES);

@@ -84,7 +84,7 @@ public final class NodePort implements AutoCloseable {
             ConnectionIdentifier identifier = new ConnectionIdentifier(auth.authenticator(), sockets::gracefulClose);
             interceptors = new Interceptors(
                     new RefusalInterceptor(random, refusals, audit.refusals().and(memory), sockets.replyBudget()),
-                    auth.authenticator(),
+                    auth,
                     identifier,
                     permissions,
                     admission,

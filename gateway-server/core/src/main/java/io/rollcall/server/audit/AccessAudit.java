@@ -12,6 +12,7 @@ import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,12 @@ final class AccessAudit implements IdentityListener, RefusalListener {
      * a large namespace may reconnect at the same time.
      */
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
+
+    /**
+     * A gateway that is behind refuses all callers for the same cause, so all namespaces share this small budget.
+     */
+    private static final AuditRateLimiter.Budget BEHIND_BUDGET =
+            new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));
 
     /** The refusals that occur before the caller has presented a valid token. Their records omit the token ID. */
     private static final Set<Refusal> BEFORE_TOKEN = EnumSet.of(
@@ -170,7 +177,10 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
         counter(reason).increment();
-        if (limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET)) {
+        boolean isWithinBudget = reason == Refusal.GATEWAY_BEHIND
+                ? limiter.tryAcquire(Kind.REFUSAL, null, reason.name(), BEHIND_BUDGET)
+                : limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET);
+        if (isWithinBudget) {
             CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
             AuditEvent event = AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace());
             trail.enqueue(withRefusal(event.by(identity).with("method", method), refusal));

@@ -11,7 +11,9 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.registry.Freshness;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 
@@ -30,12 +32,15 @@ public record Auth(
         TokenCache tokens,
         Connections connections,
         Authenticator authenticator) {
+    /** Detecting that the gateway is behind uses most of the 5 s that I2 allows, so streams must close soon after. */
+    private static final Duration BEHIND_CHECK_INTERVAL = Duration.ofMillis(200);
 
     /**
      * Loads the trust policies, and starts to close the connections whose credentials expire or are revoked.
      *
      * @param maxConnections returns the number of connections that a namespace may have open
      * @param listener receives new connections, accepted tokens and changed keys
+     * @param freshness reports whether this gateway may have missed a revocation
      * @throws IllegalArgumentException if the trust files cannot be used; the message names the file
      */
     public static Auth start(
@@ -43,6 +48,7 @@ public record Auth(
             TrustPolicies policies,
             ToIntFunction<NamespaceName> maxConnections,
             IdentityListener listener,
+            Freshness freshness,
             ReloadReports reports,
             SharedExecutors threads,
             Clock clock,
@@ -52,11 +58,18 @@ public record Auth(
         Reloadable reloader = TrustPolicyReload.begin(config, loader, policies, reports, clock);
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
-        Connections connections = new Connections(policies, maxConnections, trust, tokens, listener, clock);
+        Connections connections = new Connections(policies, maxConnections, trust, tokens, listener, freshness, clock);
 
         ConnectionSweeper sweeper = new ConnectionSweeper(connections, threads.sweeps, ticker);
         policies.onChange(sweeper::sweepSoon);
         var unused = threads.sweeps.scheduleWithFixedDelay(sweeper::sweep, 1, 1, TimeUnit.SECONDS);
+        threads.repeat(
+                () -> {
+                    if (freshness.isBehind()) {
+                        sweeper.sweepSoon();
+                    }
+                },
+                BEHIND_CHECK_INTERVAL);
         return new Auth(
                 policies,
                 reloader,

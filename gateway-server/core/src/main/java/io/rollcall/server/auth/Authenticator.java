@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   when                method to call               what the method does
  *   connection opened   {@link #opened}              validates the chain; returns null if the chain is refused
  *   call started        {@link #identify}            identifies the caller by its client certificate
+ *   call started        {@link #requireNotBehind}    refuses the call if the gateway may have missed a revocation
  *   call started        {@link #needsToken}          returns whether the call also needs a token
  *   token is needed     {@link #authenticate}        verifies the token in the header
  *   request received    {@link #requireStillValid}   checks that the certificate and token are still valid
@@ -100,6 +101,16 @@ public final class Authenticator {
         }
         var unused = connections.requireValid(connection, connections.now());
         return connection.certificateOnly();
+    }
+
+    /**
+     * Refuses every call except a health check while this gateway lacks a change that another gateway has (R2, I2).
+     *
+     * @param identified the result of {@link #identify}
+     * @throws RefusedException if the gateway is behind
+     */
+    public void requireNotBehind(Authentication identified, RequiredCredentials required) {
+        connections.requireNotBehind(identified.connection(), required);
     }
 
     /**

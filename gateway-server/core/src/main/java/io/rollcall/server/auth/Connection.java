@@ -136,6 +136,11 @@ public final class Connection {
         return skip;
     }
 
+    /** Closes the connection after pending data is sent. */
+    void disconnect() {
+        disconnect.run();
+    }
+
     /**
      * Closes all open streams with the given refusal, refuses further calls, and closes the connection.
      *

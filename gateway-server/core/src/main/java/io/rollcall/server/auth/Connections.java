@@ -3,6 +3,7 @@ package io.rollcall.server.auth;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.auth.identity.RequiredCredentials;
 import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.token.VerifiedToken;
 import io.rollcall.server.auth.trust.ClientTrustManager;
@@ -11,6 +12,7 @@ import io.rollcall.server.auth.trust.TrustPolicy;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.Freshness;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -57,6 +59,7 @@ public final class Connections {
     private final ClientTrustManager trust;
     private final TokenCache tokens;
     private final IdentityListener listener;
+    private final Freshness freshness;
     private final Clock clock;
     private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
@@ -65,6 +68,7 @@ public final class Connections {
     /**
      * @param maxConnections provides the connection limit of each namespace
      * @param listener notified when a connection is refused or closed by the gateway
+     * @param freshness reports whether this gateway may have missed a revocation
      * @param clock used to detect certificates and tokens that expire while a connection is open
      */
     public Connections(
@@ -73,12 +77,14 @@ public final class Connections {
             ClientTrustManager trust,
             TokenCache tokens,
             IdentityListener listener,
+            Freshness freshness,
             Clock clock) {
         this.policies = policies;
         this.maxConnections = maxConnections;
         this.trust = trust;
         this.tokens = tokens;
         this.listener = listener;
+        this.freshness = freshness;
         this.clock = clock;
     }
 
@@ -193,26 +199,40 @@ public final class Connections {
                         connection.caller(),
                         e.getMessage());
                 Reason cause = e instanceof CertificateRefusedException refused ? refused.reason() : Reason.OTHER;
-                throw close(
-                        connection,
-                        Refusal.CREDENTIAL_REVOKED
-                                .because("this connection's certificate was revoked; get a new certificate")
-                                .diagnosedAs(cause, e.getMessage()));
+                throw close(connection, RefusedException.certificateRevoked().diagnosedAs(cause, e.getMessage()));
             }
         }
         return policy;
     }
 
     /**
+     * Refuses a call while this gateway is behind, because the change that the gateway lacks may have revoked the
+     * caller's credentials (I2). Health checks are exempt, so that they can report this condition.
+     *
+     * @param required the credentials that the call's method requires
+     */
+    void requireNotBehind(Connection connection, RequiredCredentials required) {
+        if (required != RequiredCredentials.CERTIFICATE && freshness.isBehind()) {
+            if (required == RequiredCredentials.DISCOVERY) {
+                // xDS clients and Prometheus retry on the same connection, so they would never reach another gateway.
+                connection.disconnect();
+            }
+            throw RefusedException.gatewayBehind();
+        }
+    }
+
+    /**
      * Checks that a connection is still valid, along with a token that was previously accepted on that connection.
      *
      * @param token the token, or null if the call needed none
-     * @throws RefusedException if the connection's certificate or the token is no longer valid
+     * @throws RefusedException if the connection's certificate or the token is no longer valid, or if the call needed a
+     *     token and this gateway is behind
      */
     void requireStillValid(Connection connection, @Nullable VerifiedToken token) {
         long now = now();
         TrustPolicy policy = requireValid(connection, now);
         if (token != null) {
+            requireNotBehind(connection, RequiredCredentials.CERTIFICATE_AND_TOKEN);
             try {
                 var unused = tokens.verify(connection.presenter(), policy, token.header(), token, now);
             } catch (RefusedException e) {
@@ -246,6 +266,7 @@ public final class Connections {
     private void sweep(Connection connection, TrustPolicy policy, OpenStream stream, long now) {
         try {
             stream.requireValid(tokens, policy, now);
+            requireNotBehind(connection, stream.required());
         } catch (RefusedException e) {
             stream.abort(e);
             closeIfRevoked(connection, e);

@@ -39,6 +39,10 @@ public final class OpenStream {
         }
     }
 
+    RequiredCredentials required() {
+        return required;
+    }
+
     /** Returns whether the gateway has aborted the stream. Further messages from the client are then dropped. */
     public boolean isAborted() {
         return isAborted;

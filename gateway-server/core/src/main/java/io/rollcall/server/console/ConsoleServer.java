@@ -101,6 +101,11 @@ public final class ConsoleServer implements AutoCloseable {
         return requireNonNull(console).passwordFile();
     }
 
+    /** See {@link AdminConsole#mayOperate}. */
+    public boolean mayOperate(String user, String namespace) {
+        return requireNonNull(console).mayOperate(user, namespace);
+    }
+
     /** Replaces the server certificate for new connections. */
     public void reloadCertificate(Path certificate, Path key) throws IOException {
         requireNonNull(console).reloadCertificate(certificate, key);

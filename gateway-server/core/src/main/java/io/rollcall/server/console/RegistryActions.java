@@ -23,12 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 
 /**
  * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
  * forwarded to that gateway instead. Also dismisses absent gateways. Thread-safe.
  */
-public final class RegistryActions implements ConsoleActions, ActionHandler {
+public final class RegistryActions implements ConsoleActions {
     private static final int DEADLINE_SECONDS = 10;
     private static final String TIMEOUT_MESSAGE =
             "The registry did not respond in time. The change may still be applied, so check again shortly.";
@@ -117,13 +118,20 @@ public final class RegistryActions implements ConsoleActions, ActionHandler {
     }
 
     /**
-     * Executes an action forwarded from another gateway's console. Fails if this gateway does not own the namespace.
+     * Returns the handler of actions that other gateways forward from their consoles. An action fails if this gateway
+     * does not own the namespace. The user's account is checked again, because the forwarding gateway may not have
+     * received the account's latest change yet (I2).
+     *
+     * @param mayOperate tests whether the given user may change the given namespace
      */
-    @Override
-    public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
-        return act(
-                registry.find(new NamespaceName(action.getNamespace())).orElseThrow(NamespaceRegistry::notOwner),
-                action);
+    public ActionHandler forwarded(BiPredicate<String, String> mayOperate) {
+        return action -> mayOperate.test(action.getUser(), action.getNamespace())
+                ? act(
+                        registry.find(new NamespaceName(action.getNamespace()))
+                                .orElseThrow(NamespaceRegistry::notOwner),
+                        action)
+                : CompletableFuture.completedFuture(outcome(
+                        "Nothing was changed: your account was removed, or no longer has the role for this action."));
     }
 
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {

@@ -11,6 +11,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,6 +35,16 @@ public record RegistryConsole(
     @Override
     public GatewayView gateway() {
         return gatewaySummary.view();
+    }
+
+    @Override
+    public Duration stateAge() {
+        return registry.freshness().age();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return registry.freshness().isBehind();
     }
 
     @Override

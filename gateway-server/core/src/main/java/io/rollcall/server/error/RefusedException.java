@@ -52,6 +52,17 @@ public final class RefusedException extends RuntimeException {
                 .diagnosedAs(Cause.NAMESPACE_UNKNOWN, "");
     }
 
+    /** Returns the refusal for a call whose client certificate was revoked or blocked after the connection opened. */
+    public static RefusedException certificateRevoked() {
+        return Refusal.CREDENTIAL_REVOKED.because("this connection's certificate was revoked; get a new certificate");
+    }
+
+    /** Returns the refusal of a gateway that has lost etcd and lacks a change that another gateway has (R2). */
+    public static RefusedException gatewayBehind() {
+        return Refusal.GATEWAY_BEHIND.because(
+                "this gateway has lost contact with etcd, and another gateway has newer state; use another gateway");
+    }
+
     /** The audit log records the same cause for a handshake with a certificate of such a namespace. */
     private enum Cause {
         NAMESPACE_UNKNOWN

@@ -101,9 +101,18 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     /** Sends a progress notification to idle watchers. Should be called every few seconds. */
     public void notifyProgress() {
+        notifyProgress(idleNanos);
+    }
+
+    /** Sends a message to every watcher. A watcher that has no pending changes receives a progress notification. */
+    void notifyAllWatchers() {
+        notifyProgress(Long.MIN_VALUE);
+    }
+
+    private void notifyProgress(long minIdleNanos) {
         long now = ticker.read();
         histories.values().forEach(history -> history.watchers()
-                .forEach(watcher -> watcher.notifyProgress(now, idleNanos)));
+                .forEach(watcher -> watcher.notifyProgress(now, minIdleNanos)));
     }
 
     /** Closes all streams with {@link Refusal#SHUTTING_DOWN} and refuses new watchers. Does not block. */

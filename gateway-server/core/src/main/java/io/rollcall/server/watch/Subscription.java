@@ -7,6 +7,7 @@ import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public final class Subscription extends Watcher {
     private @Nullable NamespaceState snapshot;
     private int lastNode;
 
-    private volatile boolean isProgressDue;
+    private final AtomicBoolean isProgressDue = new AtomicBoolean();
     private volatile long lastSent;
     private volatile boolean awaitsReady;
 
@@ -41,13 +42,13 @@ public final class Subscription extends Watcher {
         this.lastSent = ticker.read();
         this.cursor = from.after().orElse(-1);
         this.resyncReason = from.resyncReason().orElse(null);
-        this.isProgressDue = from.after().isPresent(); // a resumed watch gets a message even if nothing has changed
+        isProgressDue.set(from.after().isPresent()); // a resumed watch gets a message even if nothing has changed
     }
 
     @Override
     void notifyProgress(long now, long idleNanos) {
         if (now - lastSent >= idleNanos) {
-            isProgressDue = true;
+            isProgressDue.set(true);
             wake();
         }
     }
@@ -70,16 +71,22 @@ public final class Subscription extends Watcher {
     @Override
     protected boolean sendNext() {
         dropOutdatedSnapshot();
-        if (!hasPending() || !isSinkReady() || !sendPending()) {
+        if (!hasPending() || !isSinkReady()) {
             return false;
         }
-        isProgressDue = false;
+        // Clear the flag before building the message. If the age of the gateway's state changes in the meantime, the
+        // flag is set again, and another message follows (R2).
+        boolean wasProgressDue = isProgressDue.getAndSet(false);
+        if (!sendPending(wasProgressDue)) {
+            isProgressDue.compareAndSet(false, wasProgressDue);
+            return false;
+        }
         lastSent = ticker.read();
         return true;
     }
 
     private boolean hasPending() {
-        return isProgressDue || cursor != history.state().revision();
+        return isProgressDue.get() || cursor != history.state().revision();
     }
 
     private boolean isSinkReady() {
@@ -92,7 +99,7 @@ public final class Subscription extends Watcher {
     }
 
     /** Sends the next pending message, and returns whether there was one to send. */
-    private boolean sendPending() {
+    private boolean sendPending(boolean includesProgress) {
         if (snapshot != null) {
             sendPart(snapshot);
             return true;
@@ -104,14 +111,14 @@ public final class Subscription extends Watcher {
         Optional<List<LogEntry>> entries = history.after(cursor, MAX_BATCH_SIZE);
         if (entries.isEmpty()) {
             resync(cursor);
-            return sendPending();
+            return sendPending(includesProgress);
         }
         if (!entries.get().isEmpty()) {
             cursor = sink.changes(entries.get()).revision();
             return true;
         }
         NamespaceState now = history.state();
-        if (isProgressDue && now.revision() == cursor) {
+        if (includesProgress && now.revision() == cursor) {
             sink.progress(now);
             return true;
         }

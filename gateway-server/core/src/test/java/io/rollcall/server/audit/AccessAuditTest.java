@@ -7,7 +7,9 @@ import io.grpc.Grpc;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.PresentedCertificate;
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -54,6 +56,19 @@ class AccessAuditTest extends AuditTrailFixture {
         assertThat(log.all().get(10).get("count").asInt()).isEqualTo(4_990);
         assertThat(audit.count(Refusal.METHOD_UNKNOWN)).isEqualTo(5_000);
         assertThat(audit.count(Refusal.NOT_PERMITTED)).isZero();
+    }
+
+    @Test
+    void r2_theRefusalsOfAGatewayThatIsBehind_shareOneSmallBudget() throws Exception {
+        for (int second = 0; second < 60; second++) {
+            String caller = "spiffe://example.org/ns/tenant-" + second + "/node/1";
+            audit.refused(CallIdentity.forwarded(caller, "", "", ""), "a/b", RefusedException.gatewayBehind());
+            ticker.advance(Duration.ofSeconds(1));
+            trail.flush();
+        }
+
+        assertThat(log.events()).hasSize(10);
+        assertThat(audit.count(Refusal.GATEWAY_BEHIND)).isEqualTo(60);
     }
 
     private static HandshakeFailure failure(Reason reason, String serial, String claimed, String detail) {

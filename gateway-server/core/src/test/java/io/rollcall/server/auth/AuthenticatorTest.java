@@ -20,6 +20,7 @@ import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.RecordingIdentityListener;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -41,6 +42,7 @@ class AuthenticatorTest {
 
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private final List<String> disconnects = new ArrayList<>();
+    private final FakeFreshness freshness = new FakeFreshness();
     private DevNamespace alpha;
     private DevNamespace beta;
     private TrustPolicies policies;
@@ -58,7 +60,8 @@ class AuthenticatorTest {
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
         NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
-        connections = new Connections(policies, quotas::maxConnections, trust, tokens, listener, Clock.systemUTC());
+        connections = new Connections(
+                policies, quotas::maxConnections, trust, tokens, listener, freshness, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, listener);
     }
 
@@ -109,6 +112,18 @@ class AuthenticatorTest {
                 .isSameAs(authenticate(connection, bearer(alpha.node(1))));
         assertThat(authenticator.identify(connection)).isSameAs(authenticator.identify(connection));
         assertThat(listener.events()).hasSize(2);
+    }
+
+    @Test
+    void i2_aRequestThatArrivesAfterTheGatewayFellBehind_isRefused_unlessItIsAHealthCheck() {
+        Connection connection = open(alpha.node(1));
+        Authentication started = authenticate(connection, bearer(alpha.node(1)));
+
+        freshness.isBehind = true;
+
+        assertRefused(Refusal.GATEWAY_BEHIND, () -> authenticator.requireStillValid(started));
+        authenticator.requireStillValid(authenticator.identify(connection));
+        assertThat(disconnects).isEmpty();
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.RecordingIdentityListener;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -71,7 +72,8 @@ class ConnectionsTest {
     void setUp() {
         policies = TestTrustPolicies.of(config.identity(), clock);
         trust = new ClientTrustManager(policies, clock);
-        connections = new Connections(policies, namespace -> MAX_CONNECTIONS, trust, tokens, listener, clock);
+        connections = new Connections(
+                policies, namespace -> MAX_CONNECTIONS, trust, tokens, listener, Freshness.ALWAYS_CURRENT, clock);
     }
 
     private Connection open(X509Certificate certificate) throws Exception {

@@ -1,6 +1,7 @@
 package io.rollcall.server.testing;
 
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.RegistryStore;
 import java.io.IOException;
 import java.util.List;
@@ -17,6 +18,11 @@ public class ForwardingStore implements RegistryStore {
     @Override
     public String registryId() {
         return delegate.registryId();
+    }
+
+    @Override
+    public Freshness freshness() {
+        return delegate.freshness();
     }
 
     @Override

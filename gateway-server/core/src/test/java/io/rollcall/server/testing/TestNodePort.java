@@ -37,6 +37,7 @@ import io.rollcall.server.error.RefusalInterceptor;
 import io.rollcall.server.error.RefusalThrottle;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.transport.GrpcEndpoint;
 import io.rollcall.server.transport.SocketTracker;
 import io.rollcall.server.transport.TransportSettings;
@@ -97,7 +98,13 @@ public final class TestNodePort implements AutoCloseable {
         config.identity().namespaces().forEach(namespace -> loader.apply(config.identity(), namespace));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
-                policies, new NamespaceQuotas(config.quotas())::maxConnections, trust, tokens, listener, clock);
+                policies,
+                new NamespaceQuotas(config.quotas())::maxConnections,
+                trust,
+                tokens,
+                listener,
+                Freshness.ALWAYS_CURRENT,
+                clock);
         Authenticator authenticator = new Authenticator(trust, identified, tokens, listener);
         sweep = new ConnectionSweeper(identified, Runnable::run, () -> 0)::sweep;
         trackedConnections = identified::size;

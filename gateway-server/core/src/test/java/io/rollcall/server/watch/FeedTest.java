@@ -7,7 +7,9 @@ import io.rollcall.https.TestTicker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.testing.FakeFreshness;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -405,6 +407,36 @@ class FeedTest {
         }
         assertThat(sink.messages)
                 .containsExactly("snapshot at 0: 0 nodes, complete", "progress to 0", "progress to 0", "progress to 0");
+    }
+
+    @Test
+    void r2_aWatcher_getsAMessage_whenTheStateBecomesStale_regularlyWhileStale_andWhenItIsCurrentAgain() {
+        FakeFreshness freshness = new FakeFreshness();
+        StateAgeNotifier notifier = new StateAgeNotifier(feed, freshness);
+        RecordingSink sink = watch(ResumePoint.snapshot());
+        List<Long> sentAges = new ArrayList<>();
+        sink.duringSend = () -> sentAges.add(freshness.age().toSeconds());
+
+        for (int seconds : List.of(0, 3, 4, 5, 6, 7, 0, 0)) {
+            freshness.age = Duration.ofSeconds(seconds);
+            notifier.check();
+            pool.runAll();
+        }
+
+        assertThat(sentAges).containsExactly(3L, 5L, 7L, 0L);
+    }
+
+    @Test
+    void r2_aChangeOfTheAgeWhileAMessageIsBeingSent_causesAnotherMessage() {
+        RecordingSink sink = new RecordingSink();
+        sink.duringSend = () -> {
+            sink.duringSend = () -> {};
+            feed.notifyAllWatchers();
+        };
+
+        watch(ResumePoint.snapshot(), sink);
+
+        assertThat(sink.messages).containsExactly("snapshot at 0: 0 nodes, complete", "progress to 0");
     }
 
     @Test

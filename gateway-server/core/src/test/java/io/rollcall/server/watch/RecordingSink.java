@@ -21,6 +21,7 @@ final class RecordingSink implements WatchSink {
     final List<Long> revisions = new ArrayList<>();
 
     final List<Long> epochs = new ArrayList<>();
+    Runnable duringSend = () -> {};
     int capacity = Integer.MAX_VALUE;
 
     @Nullable
@@ -41,6 +42,7 @@ final class RecordingSink implements WatchSink {
         if (capacity-- <= 0) {
             throw new AssertionError("message sent while the sink was not ready: " + summary);
         }
+        duringSend.run();
         messages.add(summary);
         epochs.add(epoch);
     }

@@ -5,6 +5,7 @@ import io.envoyproxy.envoy.config.core.v3.Node;
 import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
+import io.grpc.ConnectivityState;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.devcerts.DevCredentials;
@@ -93,7 +94,7 @@ public final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoC
     }
 
     /** Waits for the next response. */
-    DiscoveryResponse next() throws Exception {
+    public DiscoveryResponse next() throws Exception {
         DiscoveryResponse next = responses.poll(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (next == null) {
             throw new AssertionError("no response arrived; stream status: " + closeStatus.getNow("open"));
@@ -112,7 +113,11 @@ public final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoC
         return closeStatus.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    boolean isOpen() {
+    public boolean isConnected() {
+        return channel.channel().getState(false) == ConnectivityState.READY;
+    }
+
+    public boolean isOpen() {
         return !closeStatus.isDone();
     }
 

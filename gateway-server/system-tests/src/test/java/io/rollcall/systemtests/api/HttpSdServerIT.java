@@ -183,8 +183,10 @@ class HttpSdServerIT {
     @Test
     void targets_areSentUnchanged() throws Exception {
         String json = "[" + "\"größer\",".repeat(200_000) + "1]";
-        gateway.responder = reply ->
-                reply.targets(ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)), () -> gateway.events.add("sent"));
+        gateway.responder = reply -> reply.targets(
+                ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)),
+                Duration.ZERO,
+                () -> gateway.events.add("sent"));
         for (HttpClient.Version version : HttpClient.Version.values()) {
             gateway.events.clear();
             HttpResponse<String> response = client(version)
@@ -208,7 +210,7 @@ class HttpSdServerIT {
 
     @Test
     void i4_unreadResponses_areLimitedPerNamespace() throws Exception {
-        gateway.responder = reply -> reply.targets(ByteBuffer.wrap(new byte[] {'[', ']'}), () -> {});
+        gateway.responder = reply -> reply.targets(ByteBuffer.wrap(new byte[] {'[', ']'}), Duration.ZERO, () -> {});
         try (StalledClient stalled = new StalledClient(certificates.tls(), server.port())) {
             gateway.namespace = "stalled";
             assertThat(stalled.get(PATH, "", 300)).containsOnly(200);
@@ -220,7 +222,7 @@ class HttpSdServerIT {
 
     @Test
     void head_hasNoBody() throws Exception {
-        gateway.responder = reply -> reply.targets(ByteBuffer.wrap(new byte[] {'[', ']'}), () -> {});
+        gateway.responder = reply -> reply.targets(ByteBuffer.wrap(new byte[] {'[', ']'}), Duration.ZERO, () -> {});
         HttpResponse<String> response = send(request(PATH).method("HEAD", HttpRequest.BodyPublishers.noBody()));
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("Content-Length")).hasValue("2");
@@ -242,7 +244,7 @@ class HttpSdServerIT {
 
     @Test
     void invalidRequest_isRefused_withoutCallingTheBackend() throws Exception {
-        gateway.responder = reply -> reply.targets(ByteBuffer.allocate(0), () -> {});
+        gateway.responder = reply -> reply.targets(ByteBuffer.allocate(0), Duration.ZERO, () -> {});
         assertThat(send(request("/metrics")).statusCode()).isEqualTo(404);
         assertThat(send(request(PATH + "/")).statusCode()).isEqualTo(404);
         HttpResponse<String> post = send(request(PATH).POST(HttpRequest.BodyPublishers.noBody()));
@@ -290,7 +292,7 @@ class HttpSdServerIT {
      */
     @Test
     void disconnect_closesTheConnection_andNotifiesTheGatewayOnce() throws Exception {
-        gateway.responder = reply -> reply.targets(ByteBuffer.allocate(0), () -> {});
+        gateway.responder = reply -> reply.targets(ByteBuffer.allocate(0), Duration.ZERO, () -> {});
         HttpClient client = client(HttpClient.Version.HTTP_1_1);
         assertThat(client.send(request(PATH).build(), HttpResponse.BodyHandlers.ofString())
                         .statusCode())

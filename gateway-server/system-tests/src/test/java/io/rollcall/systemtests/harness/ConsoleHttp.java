@@ -162,11 +162,20 @@ public final class ConsoleHttp {
      * Creates an account that has the given role in the given namespace, and returns the account's one-time password.
      */
     public String addAccount(String user, String role, String namespace) throws IOException, InterruptedException {
-        String page = submit("/accounts", Map.of("user", user, "role", role, "scope", "named", "namespaces", namespace))
-                .body();
+        return secret(submit("/accounts", Map.of("user", user, "role", role, "scope", "named", "namespaces", namespace))
+                .body());
+    }
+
+    /** Creates an API token that can view all namespaces, and returns its secret. */
+    public String addToken(String name) throws IOException, InterruptedException {
+        return secret(submit("/tokens", Map.of("token", name, "days", "1", "role", "viewer", "scope", "all"))
+                .body());
+    }
+
+    private static String secret(String page) {
         Matcher secret = SECRET.matcher(page);
         if (!secret.find()) {
-            throw new AssertionError("the page contains no one-time password: " + page);
+            throw new AssertionError("the page contains no secret: " + page);
         }
         return secret.group(1);
     }

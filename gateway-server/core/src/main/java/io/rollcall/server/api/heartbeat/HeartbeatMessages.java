@@ -31,7 +31,7 @@ final class HeartbeatMessages {
     HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates) {
         this.registry = registry;
         this.duplicates = duplicates;
-        this.envelope = new ReplyEnvelope(registry.id());
+        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
     }
 
     /** A cached acknowledgment and the revision for which it was built. */

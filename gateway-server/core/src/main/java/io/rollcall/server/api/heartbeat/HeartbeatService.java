@@ -10,6 +10,7 @@ import io.rollcall.server.liveness.DuplicateNodeDetector;
 import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
@@ -23,6 +24,7 @@ public final class HeartbeatService {
     private final LeaseRenewer renewer;
     private final NoOwnerRetry retry;
     private final HeartbeatMessages messages;
+    private final Freshness freshness;
     private final Executor deferredExecutor;
 
     /**
@@ -40,6 +42,7 @@ public final class HeartbeatService {
         this.renewer = renewer;
         this.retry = retry;
         this.messages = new HeartbeatMessages(registry, duplicates);
+        this.freshness = registry.freshness();
         this.deferredExecutor = deferredExecutor;
     }
 
@@ -74,6 +77,7 @@ public final class HeartbeatService {
                         renewer,
                         retry,
                         messages,
+                        freshness,
                         (ServerCallStreamObserver<HeartbeatResponse>) reply,
                         deferredExecutor)
                 .start();

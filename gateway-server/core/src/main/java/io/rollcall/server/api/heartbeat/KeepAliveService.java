@@ -9,6 +9,7 @@ import io.rollcall.server.liveness.LeaseRenewer.Renewal;
 import io.rollcall.server.liveness.LeaseSweeper;
 import io.rollcall.server.liveness.RenewableSession;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.util.Optional;
@@ -34,6 +35,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private final LeaseRenewer renewer;
     private final NoOwnerRetry retry;
     private final HeartbeatMessages messages;
+    private final Freshness freshness;
     private final ServerCallStreamObserver<HeartbeatResponse> reply;
     private final Executor deferredExecutor;
     /**
@@ -59,12 +61,14 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
             LeaseRenewer renewer,
             NoOwnerRetry retry,
             HeartbeatMessages messages,
+            Freshness freshness,
             ServerCallStreamObserver<HeartbeatResponse> reply,
             Executor deferredExecutor) {
         this.caller = caller;
         this.renewer = renewer;
         this.retry = retry;
         this.messages = messages;
+        this.freshness = freshness;
         this.reply = reply;
         this.deferredExecutor = deferredExecutor;
     }
@@ -197,7 +201,8 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isClosed = true;
         RenewableSession session = lastSession;
         lastSession = null;
-        if (session != null) {
+        // A gateway that is behind closes the streams of healthy nodes, which need time to move to another gateway.
+        if (session != null && !freshness.isBehind()) {
             session.recordBrokenStream(lastRenewedAt, renewer.now());
         }
     }

@@ -40,9 +40,10 @@ public interface HttpSdBackend<C> {
          * Responds with targets.
          *
          * @param json a list of target groups; the buffer's content is not modified
+         * @param age the age of the gateway's state, or zero if the state is current
          * @param onSent called when the response has been sent or the client has disconnected
          */
-        void targets(ByteBuffer json, Runnable onSent);
+        void targets(ByteBuffer json, Duration age, Runnable onSent);
 
         /**
          * Refuses the request.

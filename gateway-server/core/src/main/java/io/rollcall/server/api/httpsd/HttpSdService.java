@@ -5,6 +5,7 @@ import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.access.MethodPermissions;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.RequiredCredentials;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalThrottle;
 import io.rollcall.server.error.RefusedException;
@@ -63,7 +64,7 @@ final class HttpSdService implements HttpSdBackend<Connection> {
     /**
      * @param builderPool the small thread pool that builds the target lists
      * @param isNodeListComplete tests whether a namespace's node list can be served. This requires that the registry
-     *     contains all nodes of the namespace and is able to persist node removals.
+     *     contains all nodes of the namespace, and that the list is either kept up to date or marked with its age.
      */
     HttpSdService(
             Authenticator authenticator,
@@ -111,7 +112,9 @@ final class HttpSdService implements HttpSdBackend<Connection> {
 
     private Authentication authenticate(Request request, @Nullable Connection client) {
         Authentication identified = authenticator.identify(client);
-        return authenticator.needsToken(identified, permissions.credentials(MethodPermissions.TARGETS))
+        RequiredCredentials required = permissions.credentials(MethodPermissions.TARGETS);
+        authenticator.requireNotBehind(identified, required);
+        return authenticator.needsToken(identified, required)
                 ? authenticator.authenticate(identified, request.authorization())
                 : identified;
     }
@@ -133,10 +136,11 @@ final class HttpSdService implements HttpSdBackend<Connection> {
     private void sendTargets(NamespaceName namespace, TargetQuery query, Reply reply) {
         CountedRead read = admission.admitRead(namespace);
         try {
+            Duration age = registry.freshness().age();
             ByteBuffer json =
                     lists.of(namespace, registry.of(namespace).barrier().readNow(), query, read::chargeNodes);
             read.reserveReply(json.remaining());
-            reply.targets(json, read::close);
+            reply.targets(json, age, read::close);
         } catch (RuntimeException | Error e) {
             read.close();
             throw e;

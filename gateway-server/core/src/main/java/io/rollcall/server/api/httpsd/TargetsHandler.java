@@ -84,7 +84,10 @@ final class TargetsHandler<C> extends Handler.Abstract {
     private record ResponseWriter(Response response, Callback callback, Consumer<Error> onError)
             implements HttpSdBackend.Reply {
         @Override
-        public void targets(ByteBuffer json, Runnable onSent) {
+        public void targets(ByteBuffer json, Duration age, Runnable onSent) {
+            if (!age.isZero()) {
+                response.getHeaders().put(HttpHeader.AGE, age.toSeconds()); // RFC 9111 §5.1
+            }
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, json.remaining());
             response.write(true, json, Callback.from(onSent, callback));

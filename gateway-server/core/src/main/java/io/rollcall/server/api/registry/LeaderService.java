@@ -41,7 +41,7 @@ public final class LeaderService {
         this.registry = registry;
         this.claims = claims;
         this.messages = new RegistryMessages(leases, clock);
-        this.envelope = new ReplyEnvelope(registry.id());
+        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
         this.clock = clock;
     }
 

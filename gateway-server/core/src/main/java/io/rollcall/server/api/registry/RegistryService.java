@@ -93,7 +93,7 @@ public final class RegistryService {
         this.listExecutor = listExecutor;
         this.messages = new RegistryMessages(leases, clock);
         this.lists = new NodeLists(messages, ticker);
-        this.envelope = new ReplyEnvelope(registry.id());
+        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
         this.clock = clock;
         this.startedAt = clock.instant();
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.api.registry;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   revision, epoch, registry_id, branch   in every reply and watch message (the branch identifies a line of history)
  *   registry_version                       in legacy replies: the revision, capped at 2147483647
  *   term                                   in replies that involve the leader: the current term, or 0 if there is none
+ *   state_age_ms                           in replies to reads: the age of the gateway's state, or 0 if current (R2)
  * </pre>
  *
  * The generated protobuf builders have no common interface for these fields, so this class looks the fields up by name
@@ -25,9 +27,11 @@ public final class ReplyEnvelope {
     private static final Map<Descriptor, Fields> FIELDS = new ConcurrentHashMap<>();
 
     private final String registryId;
+    private final Freshness freshness;
 
     /** @param registryId the id of the registry that all replies describe */
-    public ReplyEnvelope(String registryId) {
+    public ReplyEnvelope(String registryId, Freshness freshness) {
+        this.freshness = freshness;
         this.registryId = registryId;
     }
 
@@ -37,7 +41,8 @@ public final class ReplyEnvelope {
             FieldDescriptor registryId,
             FieldDescriptor branch,
             @Nullable FieldDescriptor registryVersion,
-            @Nullable FieldDescriptor term) {
+            @Nullable FieldDescriptor term,
+            @Nullable FieldDescriptor stateAge) {
 
         static Fields of(Descriptor reply) {
             return new Fields(
@@ -46,7 +51,8 @@ public final class ReplyEnvelope {
                     required(reply, "registry_id"),
                     required(reply, "branch"),
                     reply.findFieldByName("registry_version"),
-                    reply.findFieldByName("term"));
+                    reply.findFieldByName("term"),
+                    reply.findFieldByName("state_age_ms"));
         }
 
         private static FieldDescriptor required(Descriptor reply, String name) {
@@ -75,8 +81,8 @@ public final class ReplyEnvelope {
     }
 
     /**
-     * Sets the registry id, revision, epoch and branch of a message. The revision may be older than the namespace's
-     * current revision.
+     * Sets the registry id, revision, epoch, branch and state age of a message. The revision may be older than the
+     * namespace's current revision.
      */
     public <B extends Message.Builder> B stampRevision(B message, long revision, long epoch, long branch) {
         Fields fields = fields(message);
@@ -84,6 +90,9 @@ public final class ReplyEnvelope {
                 .setField(fields.epoch(), epoch)
                 .setField(fields.registryId(), registryId)
                 .setField(fields.branch(), branch);
+        if (fields.stateAge() != null) {
+            message.setField(fields.stateAge(), freshness.age().toMillis());
+        }
         return message;
     }
 

@@ -45,7 +45,7 @@ public final class WatchService {
                 messages,
                 new NodeLists(messages, ticker),
                 new ChangeMessages(messages, ticker),
-                new ReplyEnvelope(registry.id()));
+                new ReplyEnvelope(registry.id(), registry.freshness()));
     }
 
     /**

@@ -45,6 +45,7 @@ public final class IdentityInterceptor implements ServerInterceptor {
         Connection connection = ConnectionIdentifier.connectionOf(call.getAttributes());
         Authentication authentication = authenticator.identify(connection);
         RequiredCredentials required = requirements.apply(call.getMethodDescriptor());
+        authenticator.requireNotBehind(authentication, required);
         if (authenticator.needsToken(authentication, required)) {
             authentication = authenticator.authenticate(authentication, headers.getAll(AUTHORIZATION));
         }

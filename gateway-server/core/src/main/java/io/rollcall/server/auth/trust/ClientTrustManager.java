@@ -12,6 +12,7 @@ import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.LeafValidator;
 import io.rollcall.server.auth.cert.PresentedCertificate;
 import io.rollcall.server.auth.cert.ValidPath;
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.SpiffeId;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.security.cert.CertificateException;
@@ -124,7 +125,7 @@ public final class ClientTrustManager extends ChainTrustManager {
         Validation validation = new Validation(id.withNamespace(policy.namespace()), policy.generation(), path);
         // Check the blocklist after path validation, so that a client cannot use forged certificates to find out which
         // serial numbers are blocked.
-        if (policies.isBlocked(validation.id().caller(), chain[0])) {
+        if (policies.isBlocked(validation.id().caller(), CallIdentity.serial(chain[0]))) {
             throw new CertificateRefusedException(
                     Reason.CERTIFICATE_BLOCKED,
                     "the certificate was blocked by an administrator; see the console's security page for the reason");

@@ -5,7 +5,6 @@ import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.auth.token.TokenKeys;
 import io.rollcall.server.namespace.NamespaceName;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,9 +86,13 @@ public final class TrustPolicies {
         onChange.run();
     }
 
-    /** Returns whether an administrator has blocked this certificate. */
-    boolean isBlocked(Caller holder, X509Certificate certificate) {
-        return isBlocked.test(holder, CallIdentity.serial(certificate));
+    /**
+     * Returns whether an administrator has blocked a certificate.
+     *
+     * @param serial the certificate's serial number, in the format of {@link CallIdentity#serial()}
+     */
+    public boolean isBlocked(Caller holder, String serial) {
+        return isBlocked.test(holder, serial);
     }
 
     /** Stops serving a namespace, so that all of its callers are refused. */

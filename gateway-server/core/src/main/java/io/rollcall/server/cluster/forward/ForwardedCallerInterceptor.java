@@ -1,5 +1,7 @@
 package io.rollcall.server.cluster.forward;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -10,16 +12,30 @@ import io.grpc.ServerInterceptor;
 import io.rollcall.peer.ForwardedCaller;
 import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.cluster.peer.PeerLink;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
+import java.util.function.BiPredicate;
 
 /**
  * Restores the original caller's identity when another gateway forwards a call to this gateway, which owns the caller's
  * namespace. The identity is read from a header and trusted without verification. This interceptor must therefore run
  * after the {@code PeerInterceptor}, which admits only gateways.
+ *
+ * <p>The call is refused if the caller's certificate is blocked, because the forwarding gateway may not have received
+ * the block yet (I2).
  */
 public final class ForwardedCallerInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> CALLER =
             Metadata.Key.of("rollcall-caller-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    private final BiPredicate<Caller, String> isBlocked;
+
+    /** @param isBlocked tests whether the certificate with the given holder and serial number is blocked */
+    public ForwardedCallerInterceptor(BiPredicate<Caller, String> isBlocked) {
+        this.isBlocked = isBlocked;
+    }
 
     /** Returns the headers that carry the caller's identity in a forwarded call. */
     public static Metadata header(CallIdentity identity) {
@@ -39,7 +55,12 @@ public final class ForwardedCallerInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Context identified = Context.current().withValue(CurrentCall.KEY, read(headers.get(CALLER)));
+        CallIdentity identity = read(headers.get(CALLER));
+        if (isBlocked.test(requireNonNull(identity.caller()), identity.serial())) {
+            PeerLink.refuseCaller(call, RefusedException.certificateRevoked());
+            return new ServerCall.Listener<>() {};
+        }
+        Context identified = Context.current().withValue(CurrentCall.KEY, identity);
         return Contexts.interceptCall(identified, call, headers, next);
     }
 

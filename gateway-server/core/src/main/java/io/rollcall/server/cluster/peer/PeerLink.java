@@ -1,10 +1,14 @@
 package io.rollcall.server.cluster.peer;
 
+import static java.util.Objects.requireNonNull;
+
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
@@ -29,6 +33,10 @@ import org.slf4j.LoggerFactory;
 /** A connection to another gateway, used to forward calls and heartbeats. Thread-safe. */
 public final class PeerLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
+
+    /** Marks a refusal of a forwarded call's original caller, rather than of the forwarding gateway. */
+    private static final Metadata.Key<String> CALLER_REFUSED =
+            Metadata.Key.of("rollcall-caller-refused", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ManagedChannel channel;
     private final HeartbeatForwarder heartbeats;
@@ -96,14 +104,23 @@ public final class PeerLink implements AutoCloseable {
      * <p>Authentication and permission errors are converted to {@code NOT_OWNER}, so that the call is retried. This
      * gateway has already authenticated and authorized the original caller, so such an error means that the peer
      * rejected this gateway itself. An etcd record lists this gateway as running, and the peer rejects this gateway
-     * whenever that record is briefly missing.
+     * whenever that record is briefly missing. An error from {@link #refuseCaller} is relayed unchanged.
      */
     public static Optional<RefusedException> refusal(Status status, Metadata trailers) {
         return RefusalStatus.refusal(status, trailers)
                 .map(refused -> switch (refused.refusal().code()) {
-                    case UNAUTHENTICATED, PERMISSION_DENIED -> NamespaceRegistry.notOwner();
+                    case UNAUTHENTICATED, PERMISSION_DENIED ->
+                        trailers.containsKey(CALLER_REFUSED) ? refused : NamespaceRegistry.notOwner();
                     default -> refused;
                 });
+    }
+
+    /** Closes a forwarded call at the owner, because the original caller's credentials are no longer valid. */
+    public static void refuseCaller(ServerCall<?, ?> call, RefusedException refusal) {
+        StatusRuntimeException error = RefusalStatus.of(refusal);
+        Metadata trailers = requireNonNull(error.getTrailers());
+        trailers.put(CALLER_REFUSED, "true");
+        call.close(error.getStatus(), trailers);
     }
 
     /**

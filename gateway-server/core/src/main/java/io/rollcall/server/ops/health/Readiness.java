@@ -38,12 +38,13 @@ public final class Readiness {
     }
 
     /**
-     * Returns whether the gateway is serving, is in contact with its cluster, and can write to its store and its
-     * audit log. This is the result of {@code /readyz}.
+     * Returns whether the gateway is serving, is in contact with its cluster, is not behind, and can write to its
+     * store and its audit log. This is the result of {@code /readyz}.
      */
     public boolean isReady() {
         return isServing()
                 && !cluster.isIsolated()
+                && !isBehind()
                 && registry.storeHealth().isWritable()
                 && cluster.audit().isWritable();
     }
@@ -57,14 +58,26 @@ public final class Readiness {
      * Returns whether the namespace's node list is complete enough for Prometheus to drop the targets that it lacks.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
+        // A gateway that has lost etcd cannot write either, but it serves its last list and reports the age (R2).
+        boolean isStale = !registry.freshness().age().isZero();
         // An in-memory registry is empty after a restart, until the running nodes have had time to register again.
         return isServing()
-                && registry.storeHealth().isWritable()
+                && (isStale || registry.storeHealth().isWritable())
                 && (cluster.isDurable() || sweeper.hasCompleteNodeList(namespace));
     }
 
-    /** Updates the gRPC health status of {@code GatewayService}. Call this method several times per second. */
+    /**
+     * Updates the gRPC health status of the server and of {@code GatewayService}. Call this method several times per
+     * second.
+     */
     public void updateGrpcHealth() {
-        serving.setNodeServiceStatus(!cluster.isIsolated() && (registry.ownsAnySlot() || forwarding.canForwardAny()));
+        boolean servesReads = !isBehind();
+        serving.setServerStatus(servesReads);
+        serving.setNodeServiceStatus(
+                servesReads && !cluster.isIsolated() && (registry.ownsAnySlot() || forwarding.canForwardAny()));
+    }
+
+    private boolean isBehind() {
+        return registry.freshness().isBehind();
     }
 }

@@ -73,13 +73,21 @@ public final class ServingState implements Watchdog.Listener {
         hasStarted = true;
     }
 
+    /** Sets the gRPC health status of the empty service name, which shows whether the gateway serves reads. */
+    void setServerStatus(boolean isServed) {
+        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status(isServed));
+    }
+
     /**
      * Sets the gRPC health status of GatewayService, which shows whether nodes can register with this gateway. Must be
      * called periodically.
      */
     void setNodeServiceStatus(boolean isServed) {
-        ServingStatus status = isServed ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-        GATEWAY_SERVICE_NAMES.forEach(service -> health.setStatus(service, status));
+        GATEWAY_SERVICE_NAMES.forEach(service -> health.setStatus(service, status(isServed)));
+    }
+
+    private static ServingStatus status(boolean isServed) {
+        return isServed ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
     /** Returns false once the watchdog has detected a hung or dead thread. Remains true during a graceful shutdown. */

@@ -18,6 +18,7 @@ import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.DiscardingAuditSink;
+import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ManualCall;
 import io.rollcall.server.testing.TestOwnership;
 import io.rollcall.v1.HeartbeatRequest;
@@ -41,6 +42,7 @@ class KeepAliveServiceTest {
     private final Leases leases = new Leases(ticker);
     private final ManualCall<HeartbeatResponse, HeartbeatResponse> client = new ManualCall<>(response -> response);
     private final List<Runnable> deferredTasks = new ArrayList<>();
+    private final FakeFreshness freshness = new FakeFreshness();
     private Registry registry;
     private KeepAliveService stream;
 
@@ -66,6 +68,7 @@ class KeepAliveServiceTest {
                                 registry,
                                 new DuplicateNodeDetector(
                                         new Alarms(Clock.systemUTC(), namespace -> {}), Duration.ofSeconds(1), ticker)),
+                        freshness,
                         client,
                         deferredTasks::add)
                 .start();
@@ -157,6 +160,16 @@ class KeepAliveServiceTest {
             end.run();
             assertThat(lease().hasBrokenStream()).isTrue();
         }
+    }
+
+    @Test
+    void r2_aStreamThatClosesWhileTheGatewayIsBehind_isNotRecordedAsBroken() {
+        stream.onNext(heartbeat(1, 11));
+        freshness.isBehind = true;
+
+        client.close();
+
+        assertThat(lease().hasBrokenStream()).isFalse();
     }
 
     @Test

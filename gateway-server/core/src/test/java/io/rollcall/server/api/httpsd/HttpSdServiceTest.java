@@ -25,6 +25,7 @@ import io.rollcall.server.limits.admission.AdmissionInterceptor;
 import io.rollcall.server.limits.admission.MethodTraffic;
 import io.rollcall.server.limits.admission.OpenCalls;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.DiscardingAuditSink;
@@ -96,7 +97,7 @@ class HttpSdServiceTest {
         private @Nullable Throwable failure;
 
         @Override
-        public void targets(ByteBuffer json, Runnable whenSent) {
+        public void targets(ByteBuffer json, Duration age, Runnable whenSent) {
             status = 200;
             text = StandardCharsets.UTF_8.decode(json).toString();
             sent = whenSent;
@@ -134,8 +135,14 @@ class HttpSdServiceTest {
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
         quotas = new NamespaceQuotas(config.quotas());
-        Connections connections =
-                new Connections(policies, quotas::maxConnections, trust, tokens, identityListener, Clock.systemUTC());
+        Connections connections = new Connections(
+                policies,
+                quotas::maxConnections,
+                trust,
+                tokens,
+                identityListener,
+                Freshness.ALWAYS_CURRENT,
+                Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, identityListener);
         admission = new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), 1_024);
         registry = Registry.open(
@@ -261,7 +268,7 @@ class HttpSdServiceTest {
         IllegalStateException thrown = new IllegalStateException("simulated failure while sending");
         RecordingReply response = new RecordingReply() {
             @Override
-            public void targets(ByteBuffer json, Runnable whenSent) {
+            public void targets(ByteBuffer json, Duration age, Runnable whenSent) {
                 throw thrown;
             }
         };

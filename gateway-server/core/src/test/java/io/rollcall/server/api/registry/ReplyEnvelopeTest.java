@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.rollcall.server.registry.Branches;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.v1.GatewayProto;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * type that has them.
  */
 class ReplyEnvelopeTest {
-    private final ReplyEnvelope envelope = new ReplyEnvelope("the-registry");
+    private final ReplyEnvelope envelope = new ReplyEnvelope("the-registry", Freshness.ALWAYS_CURRENT);
 
     /**
      * Returns a state in which node 1 has registered and reported itself as leader for term 7. The state is on branch

@@ -25,6 +25,7 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.RecordingCallListener;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
@@ -65,7 +66,13 @@ class IdentityInterceptorTest {
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         connections = new Connections(
-                policies, quotas::maxConnections, trust, tokens, new NoopIdentityListener(), Clock.systemUTC());
+                policies,
+                quotas::maxConnections,
+                trust,
+                tokens,
+                new NoopIdentityListener(),
+                Freshness.ALWAYS_CURRENT,
+                Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, new NoopIdentityListener());
         identifier = new ConnectionIdentifier(authenticator, transport -> disconnects::incrementAndGet);
     }

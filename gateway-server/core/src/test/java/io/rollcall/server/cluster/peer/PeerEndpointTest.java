@@ -120,7 +120,8 @@ class PeerEndpointTest {
                                         ReplyBudget.UNLIMITED),
                                 gateways,
                                 new GatewayIdCheck("b")),
-                        List.of(ServerInterceptors.intercept(new EchoService(), new ForwardedCallerInterceptor())))
+                        List.of(ServerInterceptors.intercept(
+                                new EchoService(), new ForwardedCallerInterceptor((holder, serial) -> false))))
                 .start();
     }
 

@@ -1,0 +1,6 @@
+@import io.rollcall.adminui.page.Formats
+@import java.time.Duration
+@param Duration age
+@if(!age.isZero())
+    <p class="stale" role="note" data-testid="stale"><strong>Stale data.</strong> This gateway lost contact with etcd ${Formats.duration(Duration.ofSeconds(age.toSeconds()))} ago. It shows its last known state, and changes may fail.</p>
+@endif

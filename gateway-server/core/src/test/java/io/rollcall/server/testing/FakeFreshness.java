@@ -1,0 +1,20 @@
+package io.rollcall.server.testing;
+
+import io.rollcall.server.registry.Freshness;
+import java.time.Duration;
+
+/** A freshness that the test sets. The state is initially current. Thread-safe. */
+public final class FakeFreshness implements Freshness {
+    public volatile Duration age = Duration.ZERO;
+    public volatile boolean isBehind;
+
+    @Override
+    public Duration age() {
+        return age;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return isBehind;
+    }
+}
