@@ -81,6 +81,7 @@ final class EtcdCluster implements Cluster {
     private final FreshnessMonitor freshnessMonitor;
     private final PositionVerifier positions;
     private final TrustComparison trust;
+    private final SeenStateSaver seenStateSaver;
     private final Membership membership;
     private final AbsentGateways absent;
     private final SlotClaimer slots;
@@ -110,6 +111,7 @@ final class EtcdCluster implements Cluster {
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
         SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
         SharedTimer probeTimer = new SharedTimer("gateway-etcd-probe");
+        SharedTimer saveTimer = new SharedTimer("gateway-etcd-seen");
         ExecutorService background = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
                 .setNameFormat("gateway-claim-check")
                 .setDaemon(true)
@@ -127,7 +129,7 @@ final class EtcdCluster implements Cluster {
                 config, digests, membership, new TrustMismatchAlarms(alarms, ticker), maintenanceTimer);
         store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, absent, slots, digests), random, time);
         lease.acquire();
-        consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness());
+        consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(consoleStore::close);
 
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
@@ -148,7 +150,6 @@ final class EtcdCluster implements Cluster {
         maintenance = new EtcdMaintenance(
                 etcd,
                 store,
-                seen,
                 lease,
                 new EtcdCompactor(etcd, prefix, config.get(Setting.ETCD_COMPACT)),
                 () -> membership.differingSettings(publisher.settings()),
@@ -159,9 +160,10 @@ final class EtcdCluster implements Cluster {
 
         freshnessMonitor = new FreshnessMonitor(store.freshness(), alarms, probeTimer);
         positions = new PositionVerifier(store, new SharedTimer("gateway-positions"));
+        seenStateSaver = new SeenStateSaver(store, saveTimer);
         // Resources are closed in reverse order, so the store releases the slots first.
-        resources.register(maintenance::saveSeenRevision);
-        List.of(background, positions.timer(), probeTimer, maintenanceTimer, ownershipTimer)
+        resources.register(seenStateSaver::save);
+        List.of(background, positions.timer(), saveTimer, probeTimer, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
     }
@@ -215,6 +217,7 @@ final class EtcdCluster implements Cluster {
         fitness.start(registry, policies);
         freshnessMonitor.start();
         positions.start(registry);
+        seenStateSaver.start();
         maintenance.start();
         loop.join(registry);
         this.registry = registry;

@@ -10,7 +10,6 @@ import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.EtcdVersion;
-import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.SortedSet;
@@ -30,7 +29,6 @@ final class EtcdMaintenance {
 
     private final EtcdClient etcd;
     private final EtcdStore store;
-    private final SeenRevision seen;
     private final GatewayLease lease;
     private final EtcdCompactor compactor;
     private final Supplier<SortedSet<String>> differingSettings;
@@ -44,7 +42,6 @@ final class EtcdMaintenance {
     EtcdMaintenance(
             EtcdClient etcd,
             EtcdStore store,
-            SeenRevision seen,
             GatewayLease lease,
             EtcdCompactor compactor,
             Supplier<SortedSet<String>> differingSettings,
@@ -54,7 +51,6 @@ final class EtcdMaintenance {
             ScheduledExecutorService timer) {
         this.etcd = etcd;
         this.store = store;
-        this.seen = seen;
         this.lease = lease;
         this.compactor = compactor;
         this.differingSettings = differingSettings;
@@ -76,14 +72,8 @@ final class EtcdMaintenance {
         return warning;
     }
 
-    /** Records the latest etcd revision that this gateway has seen, so that a later rollback can be detected. */
-    void saveSeenRevision() throws IOException {
-        seen.update(store.registryId(), store.appliedRevision());
-    }
-
     private void check() {
         try {
-            saveSeenRevision();
             alarms.raiseIf(
                     store.isRolledBack(),
                     AlarmType.ETCD_ROLLED_BACK,
@@ -97,7 +87,7 @@ final class EtcdMaintenance {
                     "this gateway does not serve nodes, and its console shows stale data",
                     "upgrade this gateway to the version that the other gateways run");
             alarms.raiseIf(
-                    lease.isIdInUse(),
+                    lease.isIdInUse() && !store.isRolledBack(), // a restore can bring back an earlier lease
                     AlarmType.DUPLICATE_GATEWAY_ID,
                     "another process uses this gateway's id, so one data directory is a copy of the other",
                     "this gateway is not ready and owns no namespaces until that process exits",
@@ -110,6 +100,7 @@ final class EtcdMaintenance {
                             + String.join(", ", differing),
                     "a namespace's behavior depends on which gateway currently owns it",
                     "give all gateways the same configuration and restart them one at a time");
+            store.rollbackDetector().markRegistry();
             StatusResponse status = etcd.status();
             checkVersion(status.getVersion());
             alarms.raiseIf(

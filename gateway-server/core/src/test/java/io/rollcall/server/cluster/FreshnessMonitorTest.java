@@ -13,6 +13,7 @@ import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.ReplicaFreshness;
+import io.rollcall.server.store.etcd.StoreInternals;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,7 +62,7 @@ class FreshnessMonitorTest {
 
     @Test
     void r2_aWatchThatDeliversNothing_raisesTheLagAlarm() throws IOException {
-        EtcdConsoleStore store = new EtcdConsoleStore(etcd, keys, freshness);
+        EtcdConsoleStore store = StoreInternals.consoleStore(etcd, keys, freshness);
         var unused = store.all(Kind.ACCOUNT, (key, json) -> {});
         assertThat(store.commit(List.of(new ConsoleStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
                 .isTrue();

@@ -7,6 +7,7 @@ import com.sun.security.auth.module.UnixSystem;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,7 @@ public enum Tool {
     CHROMIUM("chromium", "chromium"),
     ETCD("etcd", "etcd-server"),
     ETCDCTL("etcdctl", "etcd-client"),
+    ETCDUTL("etcdutl", "etcd-client"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
     OPENSSL("openssl", "openssl"),
@@ -41,6 +43,11 @@ public enum Tool {
 
     /** Returns the absolute path of the program. Skips the calling test if the program is not found. */
     public String path() {
+        return find().orElseGet(() -> abort(missing(program, debianPackage)));
+    }
+
+    /** Returns the absolute path of a program that a test can do without. */
+    public Optional<String> find() {
         Stream<Path> searchPath =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
         Stream<Path> others =
@@ -49,8 +56,7 @@ public enum Tool {
                 .map(directory -> directory.resolve(program).toAbsolutePath())
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseGet(() -> abort(missing(program, debianPackage)))
-                .toString();
+                .map(Path::toString);
     }
 
     /** Returns the message to show when a test is skipped because a program or library is missing. */

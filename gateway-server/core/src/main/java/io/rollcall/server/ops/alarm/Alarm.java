@@ -90,7 +90,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         ROLLED_BACK,
         /**
          * The data in etcd is older than data that this gateway read earlier, for example because an etcd snapshot was
-         * restored. The gateway refuses all writes.
+         * restored. All gateways refuse writes until the restore is adopted.
          */
         ETCD_ROLLED_BACK,
         /**

@@ -58,6 +58,13 @@ public interface Etcd extends AutoCloseable {
         /** Called several times per second with a revision up to which all events have been delivered. */
         default void progressed(long revision) {}
 
+        /**
+         * Called whenever the watch has connected to an etcd member, before that member's first event.
+         *
+         * @throws EtcdException to make the watch connect again
+         */
+        default void connected() throws EtcdException {}
+
         /** Called when the watch has stopped because the events before the given revision were compacted. */
         void compacted(long revision);
 

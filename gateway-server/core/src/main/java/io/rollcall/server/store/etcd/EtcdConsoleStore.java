@@ -33,14 +33,16 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final ReplicaFreshness freshness;
+    private final RollbackDetector rollbacks;
     private final List<WatchedRecords> watched = new ArrayList<>();
     private volatile boolean isClosed;
 
     /** @param freshness is notified of the progress of this store's watches */
-    public EtcdConsoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
+    public EtcdConsoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness, RollbackDetector rollbacks) {
         this.etcd = etcd;
         this.keys = keys;
         this.freshness = freshness;
+        this.rollbacks = rollbacks;
     }
 
     @Override
@@ -125,8 +127,14 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
             Map<String, String> before = cache;
             while (!isClosed) {
                 try {
-                    reportDifference(before, read());
+                    Map<String, String> now = read();
+                    rollbacks.check();
+                    reportDifference(before, now);
                     watch();
+                    return;
+                } catch (RolledBackException e) {
+                    // The restored records could make a revoked credential valid again. The replica logs the rollback.
+                    log.debug("keeping the console records of kind {}", kind, e);
                     return;
                 } catch (IOException e) {
                     log.warn("cannot read the console records from etcd; retrying", e);
@@ -159,6 +167,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
     }
 
     private Stored read(Kind kind, String key) throws IOException {
+        rollbacks.requireNoneDetected();
         List<KeyValue> found = etcd.range(Requests.get(key(kind, key))).getKvsList();
         return found.isEmpty()
                 ? new Stored(null, 0)
@@ -181,6 +190,9 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
             if (change.isWrite()) {
                 request.addSuccess(operation(change));
             }
+        }
+        if (request.getSuccessCount() > 0) {
+            request.addSuccess(Requests.put(keys.consoleWrite(rollbacks.gateway()), ByteString.EMPTY, 0));
         }
         try {
             return etcd.txn(request.build()).getSucceeded();

@@ -18,6 +18,8 @@ import java.util.Optional;
  *   w/trust/ID/f      one of the shards of a running gateway's trust digests; attached to its lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
+ *   w/console/ID      rewritten by each transaction in which that gateway changes a console record
+ *   w/rolled-back     the id of a registry that was rolled back and must be adopted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
  *   import            exists instead of w/meta from the start of an import until its end
  *   p/ID              the lock of the process that uses a gateway id; attached to its lease
@@ -49,6 +51,18 @@ public record EtcdKeys(String prefix) {
 
     ByteString unfinishedImport() {
         return key("import");
+    }
+
+    ByteString rollbackMarker() {
+        return key("w/rolled-back");
+    }
+
+    /**
+     * Returns the key that shows when a gateway last changed a console record. Each gateway has its own key, so that
+     * its writes cannot conceal the loss of another gateway's writes. An empty id gives the prefix of these keys.
+     */
+    ByteString consoleWrite(String gateway) {
+        return key("w/console/" + gateway);
     }
 
     ByteString format() {
@@ -149,7 +163,12 @@ public record EtcdKeys(String prefix) {
         return key("c/" + kind + "/");
     }
 
-    private ByteString key(String rest) {
-        return ByteString.copyFromUtf8(prefix + rest);
+    /** Returns a key without the prefix. */
+    String name(ByteString key) {
+        return key.toStringUtf8().substring(prefix.length());
+    }
+
+    ByteString key(String name) {
+        return ByteString.copyFromUtf8(prefix + name);
     }
 }

@@ -145,6 +145,7 @@ public final class EtcdRegistry {
             response = etcd.txn(TxnRequest.newBuilder()
                     .addCompare(Requests.exists(keys.meta()))
                     .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(id), 0))
+                    .addSuccess(Requests.delete(keys.rollbackMarker()))
                     .build());
         } catch (EtcdException e) {
             throw new UnfinishedException("adoption", e, "Run scripts/adopt-restore again before you start a gateway");

@@ -61,6 +61,7 @@ public final class EtcdStore implements RegistryStore {
     private final TimeSource timeSource;
     private final CommitFence slots;
     private final ReplicaFreshness freshness;
+    private final RollbackDetector rollbacks;
     private final Replica replica;
     private final StoredFormat format;
     /** This gateway's most recent claim on each slot, by slot number. */
@@ -103,9 +104,9 @@ public final class EtcdStore implements RegistryStore {
     /**
      * Opens the registry, or creates it if there is none.
      *
-     * @param seen the file that stores the latest etcd revision that this gateway has seen
+     * @param seen the files that record what this gateway has seen in etcd
      * @param listeners the receivers of the watched keys that are not part of the registry
-     * @throws IOException if etcd is unreachable
+     * @throws IOException if etcd is unreachable or was rolled back
      */
     public EtcdStore(
             Etcd etcd,
@@ -121,12 +122,14 @@ public final class EtcdStore implements RegistryStore {
         this.etcd = etcd;
         this.keys = keys;
         this.registryId = RegistryPresence.findOrCreate(etcd, keys, seen, random);
+        this.rollbacks = new RollbackDetector(etcd, keys, seen);
+        rollbacks.start(registryId);
         this.random = random;
         this.timeSource = timeSource;
         this.slots = slots;
         this.format = new StoredFormat(etcd, keys, timeSource);
         this.freshness = new ReplicaFreshness(etcd, keys, timeSource);
-        this.replica = new Replica(etcd, keys, format, listeners, freshness, slots::abandon);
+        this.replica = new Replica(etcd, keys, format, listeners, freshness, rollbacks, slots::abandon);
         this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
     }
 
@@ -175,6 +178,10 @@ public final class EtcdStore implements RegistryStore {
     /** Returns the latest etcd revision that this gateway has applied. */
     public long appliedRevision() {
         return replica.appliedRevision();
+    }
+
+    public RollbackDetector rollbackDetector() {
+        return rollbacks;
     }
 
     /** Returns whether etcd was rolled back since this gateway started. If so, the gateway no longer writes. */
@@ -292,9 +299,13 @@ public final class EtcdStore implements RegistryStore {
 
     private PendingCommit.Outcome settled(PendingCommit commit, PendingCommit.Outcome outcome) {
         if (outcome.etcdRevision() > 0) {
-            commit.changes()
-                    .forEach(
-                            change -> replica.committed(change.namespace(), outcome.etcdRevision(), change.revision()));
+            for (PendingCommit.Change change : commit.changes()) {
+                replica.committed(change.namespace(), outcome.etcdRevision(), change.revision());
+                rollbacks.committed(
+                        change.namespace(),
+                        new SeenKeys.Version(outcome.etcdRevision(), change.revision(), change.branch()),
+                        change.entries());
+            }
         }
         outcome.lost().forEach(slots::lose);
         pending = null;
@@ -318,7 +329,8 @@ public final class EtcdStore implements RegistryStore {
             expected.add(new PendingCommit.Change(
                     changes.namespace(),
                     changes.after().revision(),
-                    changes.after().branch()));
+                    changes.after().branch(),
+                    changes.entries()));
             request.addCompare(Requests.hasModRevision(key, replica.lastCommit(changes.namespace())))
                     .addSuccess(Requests.put(
                             key,

@@ -237,6 +237,8 @@ final class EtcdWatch implements Etcd.WatchHandle {
             // does not report this as an error. The member would just wait silently until it reached the watch's start
             // revision.
             checkRollback(source, expected);
+        } else if (response.getCreated()) {
+            notifyConnected(source);
         } else if (response.getEventsCount() > 0) {
             List<Event> events = response.getEventsList();
             listener.changed(events);
@@ -246,6 +248,16 @@ final class EtcdWatch implements Etcd.WatchHandle {
                 // a reconnected watch must start at that revision again.
                 nextRevision = response.getFragment() ? last : last + 1;
             }
+        }
+    }
+
+    private void notifyConnected(Attempt source) {
+        try {
+            listener.connected();
+        } catch (EtcdException e) {
+            log.debug("cannot resume an etcd watch", e);
+            failed(source);
+            source.cancel();
         }
     }
 

@@ -4,6 +4,7 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ record PendingCommit(TxnRequest request, List<Claim> claims, List<Change> change
      * @param branch the history branch (comparable to a PostgreSQL timeline) of that revision. Only this gateway writes
      *     to that branch, so the branch identifies the writer.
      */
-    record Change(NamespaceName namespace, long revision, long branch) {}
+    record Change(NamespaceName namespace, long revision, long branch, List<LogEntry> entries) {}
 
     /**
      * The outcome of the commit.

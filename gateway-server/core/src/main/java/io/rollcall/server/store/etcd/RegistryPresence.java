@@ -27,7 +27,6 @@ final class RegistryPresence {
         if (id.isEmpty()) {
             throw unfinishedImport(keys); // the import began after the check above
         }
-        seen.requireNotRolledBack(id, response.getHeader().getRevision());
         return id;
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.Follower;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
@@ -33,6 +34,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private final StoredFormat format;
     private final List<KeyListener> listeners;
     private final ReplicaFreshness.Cursor cursor;
+    private final RollbackDetector rollbacks;
     private final Runnable onStop;
     private final Map<NamespaceName, LatestCommit> commits = new ConcurrentHashMap<>();
     private volatile @Nullable Follower follower;
@@ -58,12 +60,14 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             StoredFormat format,
             List<KeyListener> listeners,
             ReplicaFreshness freshness,
+            RollbackDetector rollbacks,
             Runnable onStop) {
         this.etcd = etcd;
         this.keys = keys;
         this.format = format;
         this.listeners = List.copyOf(listeners);
         this.cursor = freshness.cursor(keys.watched());
+        this.rollbacks = rollbacks;
         this.onStop = onStop;
     }
 
@@ -119,6 +123,18 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 (known, own) -> known.etcdRevision() > own.etcdRevision() ? known : own);
     }
 
+    /** A watch resumes without an error after a restore that has bumped etcd's revision, so compare the content. */
+    @Override
+    public void connected() throws EtcdException {
+        try {
+            rollbacks.check();
+        } catch (EtcdException e) {
+            throw e;
+        } catch (IOException e) {
+            stopOrReload(e);
+        }
+    }
+
     @Override
     public void changed(List<Event> events) {
         long latestCommit = 0;
@@ -128,16 +144,23 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 if (event.getKv().getKey().startsWith(keys.commits())) {
                     latestCommit = event.getKv().getModRevision();
                 }
-            } catch (StoredFormat.TooNewException e) {
-                stopAsOutdated(e);
-                return;
             } catch (IOException e) {
-                log.error("cannot read a commit from etcd; reloading the registry", e);
-                reload();
+                stopOrReload(e);
                 return;
             }
         }
         advanceCursor(appliedRevision, latestCommit);
+    }
+
+    private void stopOrReload(IOException failure) {
+        if (failure instanceof RolledBackException rollback) {
+            stopAfterRollback(rollback);
+        } else if (failure instanceof StoredFormat.TooNewException tooNew) {
+            stopAsOutdated(tooNew);
+        } else {
+            log.error("cannot read a commit from etcd; reloading the registry", failure);
+            reload();
+        }
     }
 
     @Override
@@ -158,16 +181,15 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         ByteString key = value.getKey();
         NamespaceName namespace = keys.commitNamespace(key).orElse(null);
         appliedRevision = Math.max(appliedRevision, value.getModRevision());
-        if (namespace != null) {
-            if (event.getType() == Event.EventType.PUT) {
-                applyCommit(namespace, value);
-            }
+        if (namespace != null && event.getType() == Event.EventType.PUT) {
+            applyCommit(namespace, value);
         } else if (key.equals(keys.meta())) {
-            stopAfterRollback("the registry id has changed");
+            throw rollbacks.detected("another gateway has detected the rollback, or the registry id has changed");
         } else if (key.equals(keys.format())) {
             StoredFormat.requireSupported(keys, List.of(value));
             format.apply(value);
         } else {
+            rollbacks.changed(event);
             listeners.forEach(listener -> listener.changed(event));
         }
     }
@@ -178,12 +200,14 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }
         Commit commit = Commit.read(namespace, value.getValue());
+        List<LogEntry> entries = commit.entries(NodeMap.empty());
+        rollbacks.received(namespace, value.getModRevision(), commit, entries);
         if (commit.firstRevision() > known.revision() + 1) {
             throw new IOException("the history of namespace " + namespace + " has a gap: received revision "
                     + commit.firstRevision() + " after revision " + known.revision());
         }
         committed(namespace, value.getModRevision(), commit.revision());
-        Objects.requireNonNull(follower).committed(namespace, commit.branch(), commit.entries(NodeMap.empty()));
+        Objects.requireNonNull(follower).committed(namespace, commit.branch(), entries);
     }
 
     @Override
@@ -201,10 +225,13 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         while (!isClosed) {
             try {
                 Snapshot snapshot = Snapshot.read(etcd, keys);
+                rollbacks.check();
                 applySnapshot(snapshot);
                 Objects.requireNonNull(follower).reloaded(snapshot.namespaces());
                 watchAfter(snapshot);
                 return;
+            } catch (RolledBackException e) {
+                stopAfterRollback(e);
             } catch (StoredFormat.TooNewException e) {
                 stopAsOutdated(e);
             } catch (IOException e) {
@@ -216,14 +243,16 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     @Override
     public void rolledBack(long revision) {
-        stopAfterRollback("etcd is at revision " + revision + ", but this gateway has already seen a higher revision");
+        stopAfterRollback(rollbacks.detected(
+                "etcd is at revision " + revision + ", but this gateway has already seen a higher revision"));
     }
 
-    private void stopAfterRollback(String reason) {
+    private void stopAfterRollback(RolledBackException cause) {
         isRolledBack = true;
         cursor.stop();
         onStop.run();
-        log.error("etcd was rolled back ({}); this gateway makes no more changes until it is restarted", reason);
+        close();
+        log.error("this gateway has stopped replicating and writing: {}", cause.getMessage());
     }
 
     /**

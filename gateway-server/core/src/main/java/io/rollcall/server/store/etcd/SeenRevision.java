@@ -12,19 +12,21 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /**
- * A file in the data directory that records this gateway's id and the latest etcd revision that the gateway has seen.
- * The gateway uses this revision to detect that etcd was restored from a snapshot. A restored etcd reuses revision
- * numbers, and the etcd cluster id does not reveal the restore.
+ * The files in the data directory that record this gateway's id, and what the {@link RollbackDetector} has seen in
+ * etcd. The {@link SeenKeys} have their own file, because earlier versions refuse unknown fields in {@value #FILE}.
  *
  * <p>Thread-safe. The lock of {@link io.rollcall.server.store.DataDirectory} ensures that only one process uses the
- * file.
+ * files.
  */
 public final class SeenRevision {
     static final String FILE = "etcd.json";
+    static final String KEYS_FILE = "etcd-keys.json";
     private static final Row<Seen> ROW = new Row<>("seen", Seen.class);
+    private static final Row<SeenKeys> KEYS_ROW = Row.acrossVersions("seen keys", SeenKeys.class);
 
     private final Path file;
-    private Seen seen;
+    private volatile Seen seen;
+    private volatile SeenKeys keys;
 
     /**
      * @param gateway this gateway's id
@@ -33,27 +35,32 @@ public final class SeenRevision {
      */
     record Seen(String gateway, String registry, long revision) {}
 
-    private SeenRevision(Path file, Seen seen) {
+    private SeenRevision(Path file, Seen seen, SeenKeys keys) {
         this.file = file;
         this.seen = seen;
+        this.keys = keys;
     }
 
     /**
-     * Reads the file, or creates it with a new gateway id.
+     * Reads the files, or creates a new gateway id.
      *
      * @param directory the data directory, which the caller must have locked
-     * @throws IOException if the file cannot be read or written; the message explains what to do
+     * @throws IOException if a file cannot be read or written; the message explains what to do
      */
     public static SeenRevision in(Path directory, SecureRandom random) throws IOException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
-            SeenRevision created = new SeenRevision(file, new Seen(RegistryIds.newId(random), "", 0));
-            created.write();
-            return created;
+            write(file, ROW, new Seen(RegistryIds.newId(random), "", 0));
         }
+        Path keysFile = directory.resolve(KEYS_FILE);
+        return new SeenRevision(
+                file, read(file, ROW), Files.exists(keysFile) ? read(keysFile, KEYS_ROW) : SeenKeys.NONE);
+    }
+
+    private static <T> T read(Path file, Row<T> row) throws IOException {
         try {
-            String text = Files.readString(file).strip();
-            return new SeenRevision(file, ChecksummedValue.read(ROW, "", 0, ByteString.copyFromUtf8(text)));
+            return ChecksummedValue.read(
+                    row, "", 0, ByteString.copyFromUtf8(Files.readString(file).strip()));
         } catch (IOException e) {
             throw new IOException(
                     file + " is damaged (" + e.getMessage()
@@ -65,7 +72,7 @@ public final class SeenRevision {
 
     /** Returns an instance for a gateway that has never connected to a registry. Intended for tests. */
     static SeenRevision of(String gateway) {
-        return new SeenRevision(Path.of(FILE), new Seen(gateway, "", 0));
+        return new SeenRevision(Path.of(FILE), new Seen(gateway, "", 0), SeenKeys.NONE);
     }
 
     /** Returns this gateway's id, which is stable across restarts with the same data directory. */
@@ -95,32 +102,37 @@ public final class SeenRevision {
         }
     }
 
-    /**
-     * @throws IOException if this gateway has seen the same registry at a higher revision, which means that etcd was
-     *     rolled back
-     */
-    void requireNotRolledBack(String registry, long revision) throws IOException {
-        if (registry.equals(seen.registry()) && revision < seen.revision()) {
-            throw new IOException(
-                    "etcd holds an older copy of the registry than this gateway has seen (etcd is at revision "
-                            + revision + ", but this gateway has seen revision " + seen.revision()
-                            + "); if etcd was restored intentionally, run scripts/adopt-restore once and restart all gateways");
+    /** Returns the latest saved etcd revision, or 0 if that revision belongs to another registry. */
+    long revision(String registry) {
+        Seen latest = seen;
+        return registry.equals(latest.registry()) ? latest.revision() : 0;
+    }
+
+    SeenKeys keys() {
+        return keys;
+    }
+
+    synchronized void update(SeenKeys latest) throws IOException {
+        if (!latest.equals(keys)) {
+            write(file.resolveSibling(KEYS_FILE), KEYS_ROW, latest);
+            keys = latest;
         }
     }
 
     /** Persists the given revision if it is higher than the stored one or belongs to another registry. */
-    public synchronized void update(String registry, long revision) throws IOException {
+    synchronized void update(String registry, long revision) throws IOException {
         if (!registry.equals(seen.registry()) || revision > seen.revision()) {
-            seen = new Seen(seen.gateway(), registry, revision);
-            write();
+            Seen latest = new Seen(seen.gateway(), registry, revision);
+            write(file, ROW, latest);
+            seen = latest;
         }
     }
 
-    private void write() throws IOException {
-        Path tempFile = file.resolveSibling(FILE + ".new");
+    private static <T> void write(Path file, Row<T> row, T value) throws IOException {
+        Path tempFile = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(tempFile);
         OwnerOnly.createFile(tempFile);
-        Files.writeString(tempFile, ChecksummedValue.write(ROW, "", 0, seen).toStringUtf8() + "\n");
+        Files.writeString(tempFile, ChecksummedValue.write(row, "", 0, value).toStringUtf8() + "\n");
         DurableFiles.force(tempFile);
         DurableFiles.replace(tempFile, file);
     }

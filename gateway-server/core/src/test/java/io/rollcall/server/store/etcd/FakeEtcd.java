@@ -127,6 +127,9 @@ public final class FakeEtcd {
                 .setValue(put.getValue())
                 .setLease(put.getLease())
                 .setModRevision(revision)
+                .setVersion(keys.getOrDefault(put.getKey(), KeyValue.getDefaultInstance())
+                                .getVersion()
+                        + 1)
                 .build();
         keys.put(put.getKey(), value);
         history.add(Event.newBuilder().setKv(value).build());

@@ -22,14 +22,14 @@ class ReplicaFreshnessTest {
     private final TestTicker clock = new TestTicker();
     private final ReplicaFreshness own = new ReplicaFreshness(etcd, keys, clock);
     private final ReplicaFreshness peer = new ReplicaFreshness(etcd, keys, clock);
-    private final EtcdConsoleStore peerStore = new EtcdConsoleStore(etcd, keys, peer);
+    private final EtcdConsoleStore peerStore = StoreInternals.consoleStore(etcd, keys, peer);
     private Etcd.Listener accounts;
     private Etcd.Listener blocks;
     private Etcd.Listener peerAccounts;
 
     @BeforeEach
     void load() throws IOException {
-        EtcdConsoleStore store = new EtcdConsoleStore(etcd, keys, own);
+        EtcdConsoleStore store = StoreInternals.consoleStore(etcd, keys, own);
         accounts = watch(store, Kind.ACCOUNT);
         blocks = watch(store, Kind.CERTIFICATE_BLOCK);
         peerAccounts = watch(peerStore, Kind.ACCOUNT);

@@ -5,6 +5,7 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.testing.EtcdProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,15 @@ public final class StoreInternals {
     /** Returns a console store that does not belong to a gateway. */
     public static EtcdConsoleStore consoleStore(Etcd etcd, String prefix) {
         EtcdKeys keys = new EtcdKeys(prefix);
-        return new EtcdConsoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, Ticker.systemTicker()));
+        return consoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, Ticker.systemTicker()));
+    }
+
+    public static EtcdConsoleStore consoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
+        return new EtcdConsoleStore(etcd, keys, freshness, new RollbackDetector(etcd, keys, SeenRevision.of("a")));
+    }
+
+    public static EtcdClient client(EtcdProcess etcd) {
+        return EtcdStoreTest.client(etcd);
     }
 
     /** Returns the state of a gateway that has never connected to a registry. */

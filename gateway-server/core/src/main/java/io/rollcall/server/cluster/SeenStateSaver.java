@@ -1,0 +1,60 @@
+package io.rollcall.server.cluster;
+
+import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.RollbackDetector;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the state of the {@link RollbackDetector} in the background, so that no commit waits for another disk flush. A
+ * crash makes this gateway forget only the changes since the last save. Thread-safe.
+ */
+final class SeenStateSaver {
+    private static final Logger log = LoggerFactory.getLogger(SeenStateSaver.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
+
+    private final EtcdStore store;
+    private final ScheduledExecutorService timer;
+    private boolean isFailing; // accessed only by the timer's thread
+
+    /** @param timer a thread that never calls etcd, because saving matters most when etcd has just failed */
+    SeenStateSaver(EtcdStore store, ScheduledExecutorService timer) {
+        this.store = store;
+        this.timer = timer;
+    }
+
+    void start() {
+        var unused = timer.scheduleWithFixedDelay(this::saveAndLog, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedUrgent =
+                timer.scheduleWithFixedDelay(this::saveIfUrgent, 0, URGENT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    void save() throws IOException {
+        store.rollbackDetector().save(store.appliedRevision());
+    }
+
+    private void saveIfUrgent() {
+        if (store.rollbackDetector().isSaveUrgent()) {
+            saveAndLog();
+        }
+    }
+
+    private void saveAndLog() {
+        try {
+            save();
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing && !timer.isShutdown()) {
+                log.warn(
+                        "cannot write to the data directory, so a rollback of etcd may go undetected after a restart: {}",
+                        e.toString());
+            }
+            isFailing = true;
+        }
+    }
+}

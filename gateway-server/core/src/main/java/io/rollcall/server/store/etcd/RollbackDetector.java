@@ -1,0 +1,234 @@
+package io.rollcall.server.store.etcd;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.Event;
+import io.rollcall.etcd.KeyValue;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.store.etcd.SeenKeys.Version;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that etcd lacks changes that this gateway has seen (D3). etcd's own revision is not sufficient, because
+ * {@code etcdutl snapshot restore --bump-revision} restores old data under a higher revision. This class therefore
+ * remembers the following keys, and compares them with etcd at startup and whenever the watch reconnects:
+ *
+ * <ul>
+ *   <li>Each namespace's commit. If the restored namespace has advanced since, its branch reveals the restore.
+ *   <li>Each gateway's {@linkplain EtcdKeys#consoleWrite latest console write}. The console's records themselves cannot
+ *       be compared, because a lost certificate block looks like a block that an administrator has removed.
+ *   <li>The slots, because a running gateway that has an incorrect view of a slot could never claim it.
+ * </ul>
+ *
+ * <p>A detection is permanent for this process, and a {@link RollbackMarker} extends it to the other gateways.
+ * Thread-safe.
+ */
+public final class RollbackDetector {
+    private static final Logger log = LoggerFactory.getLogger(RollbackDetector.class);
+
+    private final Etcd etcd;
+    private final EtcdKeys keys;
+    private final SeenRevision files;
+    private final Map<String, Version> seen = new ConcurrentHashMap<>();
+    private final Set<String> replacedIds = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isSaveUrgent = new AtomicBoolean();
+    private volatile String registry = "";
+    private volatile @Nullable String evidence;
+
+    RollbackDetector(Etcd etcd, EtcdKeys keys, SeenRevision files) {
+        this.etcd = etcd;
+        this.keys = keys;
+        this.files = files;
+    }
+
+    String gateway() {
+        return files.gateway();
+    }
+
+    /** Compares the registry that this gateway has found at startup with the state that an earlier process saved. */
+    void start(String registryId) throws IOException {
+        SeenKeys saved = files.keys();
+        registry = registryId;
+        replacedIds.addAll(saved.replaced());
+        if (saved.registry().equals(registryId)) {
+            seen.putAll(saved.keys());
+        } else if (replacedIds.contains(registryId)) {
+            // Write no marker, because the adoption may have been a drill on a copy of an etcd that is still in use.
+            throw new RolledBackException(
+                    "the registry has the id " + registryId + " again, which an adoption had replaced;"
+                            + " if that adoption was only a drill on another etcd, delete " + SeenRevision.KEYS_FILE
+                            + " in the data directory");
+        } else if (!saved.registry().isEmpty() && isAdopted()) {
+            replacedIds.add(saved.registry());
+        } else {
+            replacedIds.clear(); // an unrelated or imported registry
+        }
+        check();
+        isSaveUrgent.set(true);
+    }
+
+    private boolean isAdopted() throws EtcdException {
+        return etcd.range(Requests.get(keys.meta())).getKvsList().stream().anyMatch(meta -> meta.getVersion() > 1);
+    }
+
+    /**
+     * Reads the watched keys, compares them with the remembered versions, and then remembers them.
+     *
+     * @throws RolledBackException if etcd was rolled back
+     */
+    void check() throws IOException {
+        requireNoneDetected();
+        // Copy the expectations first, because a commit may complete during the read.
+        Map<String, Version> expected = Map.copyOf(seen);
+        long expectedRevision = files.revision(registry);
+        Map<ByteString, KeyValue> stored = new HashMap<>();
+        long revision = Snapshot.forEach(etcd, keys.watched(), 0, value -> stored.put(value.getKey(), value));
+
+        if (!valueOf(stored.get(keys.meta())).equals(registry)) {
+            throw detected("the registry id has changed");
+        }
+        if (stored.containsKey(keys.rollbackMarker())
+                && valueOf(stored.get(keys.rollbackMarker())).equals(registry)) {
+            throw detected("a gateway has detected the rollback and marked the registry");
+        }
+        if (revision < expectedRevision) {
+            throw detected("etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
+                    + revision + ", but this gateway has seen revision " + expectedRevision);
+        }
+        for (Map.Entry<String, Version> entry : expected.entrySet()) {
+            ByteString key = keys.key(entry.getKey());
+            if (!key.startsWith(keys.slots())) {
+                compare(key, entry.getValue(), stored.get(key));
+            }
+        }
+        // Compare the slots last, because a lost commit or console write makes a more useful message.
+        for (KeyValue value : stored.values()) {
+            Version version = expected.get(keys.name(value.getKey()));
+            if (version != null && value.getKey().startsWith(keys.slots())) {
+                compare(value.getKey(), version, value);
+            }
+        }
+        for (KeyValue value : stored.values()) {
+            remember(value);
+        }
+    }
+
+    private static String valueOf(@Nullable KeyValue value) {
+        return value == null ? "" : value.getValue().toStringUtf8();
+    }
+
+    private void compare(ByteString key, Version expected, @Nullable KeyValue stored) throws IOException {
+        NamespaceName namespace = keys.commitNamespace(key).orElse(null);
+        if (stored == null
+                || stored.getModRevision() < expected.modRevision()
+                || (namespace != null && !expected.isAncestorOf(Commit.read(namespace, stored.getValue())))) {
+            throw lost(key, expected);
+        }
+    }
+
+    private RolledBackException lost(ByteString key, Version expected) {
+        String other = key.startsWith(keys.slots())
+                ? "a change of a slot's owner"
+                : "a change to the console's accounts, sessions, API tokens, certificate blocks or quotas";
+        return detected("etcd has lost "
+                + keys.commitNamespace(key)
+                        .map(namespace -> "revision " + expected.revision() + " of namespace " + namespace)
+                        .orElse(other));
+    }
+
+    private void remember(KeyValue value) throws IOException {
+        ByteString key = value.getKey();
+        NamespaceName namespace = keys.commitNamespace(key).orElse(null);
+        if (namespace != null) {
+            Commit commit = Commit.read(namespace, value.getValue());
+            remember(key, new Version(value.getModRevision(), commit.revision(), commit.branch()), false);
+        } else if (key.startsWith(keys.slots()) || key.startsWith(keys.consoleWrite(""))) {
+            remember(key, new Version(value.getModRevision(), 0, 0), !key.startsWith(keys.slots()));
+        }
+    }
+
+    private void remember(ByteString key, Version version, boolean isUrgent) {
+        seen.merge(keys.name(key), version, Version::orLater);
+        if (isUrgent) {
+            isSaveUrgent.set(true);
+        }
+    }
+
+    /** Receives a watch event other than a commit. A gateway never deletes a commit, but an operator may. */
+    void changed(Event event) throws IOException {
+        if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {
+            remember(event.getKv());
+        } else {
+            seen.remove(keys.name(event.getKv().getKey()));
+        }
+    }
+
+    /** Receives a commit from the watch, which can continue across a restore if a proxy hides the reconnection. */
+    void received(NamespaceName namespace, long modRevision, Commit commit, List<LogEntry> entries)
+            throws RolledBackException {
+        ByteString key = keys.commit(namespace);
+        Version last = seen.get(keys.name(key));
+        if (last != null && last.modRevision() < modRevision && !last.isAncestorOf(commit)) {
+            throw lost(key, last);
+        }
+        committed(namespace, new Version(modRevision, commit.revision(), commit.branch()), entries);
+    }
+
+    void committed(NamespaceName namespace, Version version, List<LogEntry> entries) {
+        remember(keys.commit(namespace), version, entries.stream().anyMatch(RollbackDetector::isElection));
+    }
+
+    private static boolean isElection(LogEntry entry) {
+        return entry.change() instanceof Change.BootstrapChanged || entry.change() instanceof Change.LeaderChanged;
+    }
+
+    /** Records a rollback and tries to write the marker. Returns an exception for the caller to throw. */
+    RolledBackException detected(String reason) {
+        evidence = reason;
+        markRegistry();
+        return new RolledBackException(reason);
+    }
+
+    void requireNoneDetected() throws RolledBackException {
+        String reason = evidence;
+        if (reason != null) {
+            throw new RolledBackException(reason);
+        }
+    }
+
+    /** Writes the {@link RollbackMarker} if a rollback was detected. Call this method periodically to retry. */
+    public void markRegistry() {
+        if (evidence != null) {
+            try {
+                RollbackMarker.write(etcd, keys, registry);
+            } catch (EtcdException e) {
+                log.warn("cannot mark the registry as rolled back, so other gateways may use it: {}", e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Returns whether a grant, an epoch, a term or a console record has changed since the last call to {@link #save}.
+     * The loss of such a change would be unsafe, whereas a node whose registration is lost just registers again.
+     */
+    public boolean isSaveUrgent() {
+        return isSaveUrgent.get();
+    }
+
+    /** Saves the remembered state in the data directory, together with the latest applied etcd revision. */
+    public synchronized void save(long etcdRevision) throws IOException {
+        isSaveUrgent.set(false);
+        files.update(new SeenKeys(registry, replacedIds.stream().sorted().toList(), Map.copyOf(seen)));
+        files.update(registry, etcdRevision);
+    }
+}

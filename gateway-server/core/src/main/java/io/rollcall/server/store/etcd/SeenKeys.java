@@ -1,0 +1,36 @@
+package io.rollcall.server.store.etcd;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The part of etcd's content that a gateway remembers across restarts, for the {@link RollbackDetector}. The names of
+ * the components are stored as JSON field names, so they must not change.
+ *
+ * @param registry the registry id, or an empty string if none has been seen yet
+ * @param replaced the earlier ids of this registry, which adoptions have replaced
+ * @param keys the latest version of each key, by the key's {@linkplain EtcdKeys#name name}
+ */
+record SeenKeys(String registry, List<String> replaced, Map<String, Version> keys) {
+    static final SeenKeys NONE = new SeenKeys("", List.of(), Map.of());
+
+    /**
+     * @param modRevision the etcd revision at which the key was written
+     * @param revision the namespace's revision, or 0 if the key is not a commit
+     * @param branch the history branch of that revision, or 0 if there is none
+     */
+    record Version(long modRevision, long revision, long branch) {
+        /**
+         * Returns whether this version of a namespace is in the history of a commit. A branch that the commit no longer
+         * lists is too old to verify.
+         */
+        boolean isAncestorOf(Commit commit) {
+            long found = commit.branchOf(revision);
+            return revision <= commit.revision() && (branch == 0 || found == 0 || found == branch);
+        }
+
+        Version orLater(Version other) {
+            return other.modRevision > modRevision ? other : this;
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.rollcall.server.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.Event;
+import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.RequestOp;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.store.testing.ScriptedNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests D3 with restores that raise etcd's revision. A call to {@link #start} stands for a restart of a gateway. */
+class RollbackDetectorTest {
+    private final SecureRandom random = new SecureRandom();
+    private final EtcdKeys keys = new EtcdKeys("/rollcall/");
+    private final ScriptedNamespace alpha = new ScriptedNamespace("alpha").startAs(1);
+    private ReliableEtcd etcd = new ReliableEtcd();
+
+    @TempDir
+    private Path dir;
+
+    private RollbackDetector start(String gateway) throws IOException {
+        SeenRevision files = SeenRevision.in(Files.createDirectories(dir.resolve(gateway)), random);
+        RollbackDetector detector = new RollbackDetector(etcd, keys, files);
+        detector.start(RegistryPresence.findOrCreate(etcd, keys, files, random));
+        detector.save(etcd.etcd.revision());
+        return detector;
+    }
+
+    /** Returns the etcd revision before any commit. */
+    private long createRegistry() throws IOException {
+        start("a");
+        return etcd.etcd.revision();
+    }
+
+    private long write(RequestOp operation) throws IOException {
+        return etcd.txn(TxnRequest.newBuilder().addSuccess(operation).build())
+                .getHeader()
+                .getRevision();
+    }
+
+    private long commit(ScriptedNamespace namespace) throws IOException {
+        ByteString value = Commit.write(namespace.name(), namespace.state(), List.of(), StoredFormat.FIRST);
+        return write(Requests.put(keys.commit(namespace.name()), value, 0));
+    }
+
+    private void writeConsole(String gateway, Kind kind, @Nullable String expected, @Nullable String replacement)
+            throws IOException {
+        EtcdConsoleStore store =
+                new EtcdConsoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, () -> 0), start(gateway));
+        assertThat(store.commit(List.of(new ConsoleStore.Change(kind, "key", expected, replacement))))
+                .isTrue();
+    }
+
+    /** Replaces etcd with one that has the history up to a revision, followed by unrelated writes. */
+    private void restore(long revision) throws IOException {
+        long bumped = etcd.etcd.revision() + 10;
+        Map<Long, List<Event>> history = etcd.etcd.since(keys.all(), 0).stream()
+                .collect(Collectors.groupingBy(
+                        event -> event.getKv().getModRevision(), TreeMap::new, Collectors.toList()));
+        etcd = new ReliableEtcd();
+        for (long next = 2; next <= bumped; next++) {
+            TxnRequest.Builder request = TxnRequest.newBuilder()
+                    .addSuccess(Requests.put(ByteString.copyFromUtf8("other"), ByteString.EMPTY, 0));
+            for (Event event : next <= revision ? history.getOrDefault(next, List.of()) : List.<Event>of()) {
+                KeyValue value = event.getKv();
+                request.addSuccess(
+                        event.getType() == Event.EventType.PUT
+                                ? Requests.put(value.getKey(), value.getValue(), 0)
+                                : Requests.delete(value.getKey()));
+            }
+            etcd.txn(request.build());
+        }
+    }
+
+    private void assertRefused(String gateway, String evidence) {
+        assertThatThrownBy(() -> start(gateway))
+                .isInstanceOf(RolledBackException.class)
+                .hasMessageContaining(evidence);
+    }
+
+    private void adopt() throws IOException {
+        new EtcdRegistry(etcd, keys.prefix()).adopt(random);
+    }
+
+    @Test
+    void d3_aLostTerm_keepsAllGatewaysOut_untilTheRestoreIsAdopted() throws IOException {
+        createRegistry();
+        long snapshot = commit(alpha.register(1, 1).lead(1, 1));
+        commit(alpha.lead(1, 5));
+        start("a");
+        restore(snapshot);
+
+        assertRefused("a", "revision 3 of namespace alpha");
+        assertRefused("new", "marked the registry");
+
+        adopt();
+        start("a");
+        start("new");
+    }
+
+    @Test
+    void d3_aLostNamespace_isDetected_evenAfterItHasAdvancedOnAnotherBranch() throws IOException {
+        long snapshot = createRegistry();
+        commit(alpha.register(1, 1));
+        start("a");
+        restore(snapshot);
+        commit(new ScriptedNamespace("alpha").startAs(2).register(2, 1).register(3, 1));
+
+        assertRefused("a", "revision 1 of namespace alpha");
+    }
+
+    @Test
+    void d3_aCommitOfAnotherBranch_isRefusedWhenTheWatchDeliversIt() throws IOException {
+        createRegistry();
+        commit(alpha.register(1, 1));
+        RollbackDetector detector = start("a");
+        ScriptedNamespace other =
+                new ScriptedNamespace("alpha").startAs(2).register(2, 1).register(3, 1);
+        Commit commit = Commit.read(other.name(), Commit.write(other.name(), other.state(), List.of(), 1));
+
+        assertThatThrownBy(() -> detector.received(other.name(), 100, commit, List.of()))
+                .isInstanceOf(RolledBackException.class);
+    }
+
+    @Test
+    void d3_aLostAccountDeletion_isDetected_evenAfterAnotherGatewayHasChangedTheConsole() throws IOException {
+        writeConsole("a", Kind.ACCOUNT, null, "anna");
+        long snapshot = etcd.etcd.revision();
+        writeConsole("a", Kind.ACCOUNT, "anna", null);
+        start("b");
+        restore(snapshot);
+        writeConsole("new", Kind.SESSION, null, "anna");
+
+        assertRefused("b", "a change to the console's accounts");
+    }
+
+    @Test
+    void d3_aLostChangeOfOwner_isDetected() throws IOException {
+        createRegistry();
+        long snapshot = write(Requests.put(keys.slot(1), ByteString.copyFromUtf8("released"), 0));
+        write(Requests.put(keys.slot(1), ByteString.copyFromUtf8("a"), 0));
+        start("a");
+        restore(snapshot);
+
+        assertRefused("a", "a slot's owner");
+    }
+
+    @Test
+    void d3_aRestoreToBeforeAnAdoption_isDetected_butNotMarked() throws IOException {
+        long snapshot = createRegistry();
+        adopt();
+        start("a");
+        restore(snapshot);
+
+        assertRefused("a", "which an adoption had replaced");
+        start("new");
+    }
+
+    @Test
+    void takeovers_areNoRollback_evenIfTheRememberedBranchIsNoLongerListed() throws IOException {
+        createRegistry();
+        write(Requests.put(keys.slot(1), ByteString.copyFromUtf8("a"), 0));
+        commit(alpha.register(1, 1));
+        start("a");
+        start("b");
+        write(Requests.delete(keys.slot(1)));
+        commit(alpha.startAs(2).register(1, 2));
+        start("a");
+        for (int term = 1; term <= RegistryStore.RETAINED_ENTRIES + 1; term++) {
+            alpha.lead(1, term);
+        }
+        commit(alpha.startAs(3).register(1, 3));
+
+        start("b");
+    }
+
+    @Test
+    void aNamespaceThatAnOperatorDeletesWhileTheGatewayRuns_isNoRollback() throws IOException {
+        createRegistry();
+        commit(alpha.register(1, 1));
+        RollbackDetector detector = start("a");
+        long deleted = write(Requests.delete(keys.commit(alpha.name())));
+        detector.changed(etcd.etcd.since(keys.watched(), deleted).get(0));
+        detector.save(deleted);
+
+        start("a");
+    }
+
+    @Test
+    void anImport_andAReturnToTheOriginalRegistry_areNoRollback() throws IOException {
+        createRegistry();
+        commit(alpha.register(1, 1));
+        start("a");
+        ReliableEtcd original = etcd;
+        etcd = new ReliableEtcd();
+        new EtcdRegistry(etcd, keys.prefix()).fill(Map.of(), random);
+        start("a");
+
+        etcd = original;
+        start("a");
+    }
+
+    @Test
+    void theFileOfEarlierVersions_keepsItsFormat_andIsSufficient() throws IOException {
+        createRegistry();
+        assertThat(dir.resolve("a/etcd.json"))
+                .content()
+                .matches("\\w{8} \\{\"gateway\":\"\\w+\",\"registry\":\"\\w+\",\"revision\":2}\n");
+        Files.delete(dir.resolve("a").resolve(SeenRevision.KEYS_FILE));
+
+        start("a");
+    }
+
+    @Test
+    void onlyElectionsAndConsoleWrites_areSavedUrgently() throws IOException {
+        RollbackDetector detector = start("a");
+        assertThat(isUrgent(detector, alpha.register(1, 1).take())).isFalse();
+        assertThat(isUrgent(detector, alpha.lead(1, 5).take())).isTrue();
+        assertThat(isUrgent(detector, alpha.raiseEpoch().take())).isTrue();
+
+        detector.save(0);
+        long written = write(Requests.put(keys.consoleWrite("b"), ByteString.EMPTY, 0));
+        detector.changed(etcd.etcd.since(keys.watched(), written).get(0));
+        assertThat(detector.isSaveUrgent()).isTrue();
+    }
+
+    private static boolean isUrgent(RollbackDetector detector, NamespaceChanges changes) throws IOException {
+        detector.save(0);
+        long revision = changes.after().revision();
+        detector.committed(changes.namespace(), new SeenKeys.Version(revision, revision, 1), changes.entries());
+        return detector.isSaveUrgent();
+    }
+}
