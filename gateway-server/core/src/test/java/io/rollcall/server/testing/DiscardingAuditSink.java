@@ -5,7 +5,7 @@ import io.rollcall.server.registry.CommandOutcome;
 import java.util.List;
 
 /** An audit sink for tests that do not inspect the audit log. */
-public final class DiscardingAuditSink implements AuditSink {
+public class DiscardingAuditSink implements AuditSink {
     @Override
     public void recordIntent(List<CommandOutcome> outcomes) {}
 

@@ -1,6 +1,5 @@
 package io.rollcall.server.store.etcd;
 
-import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -49,17 +48,6 @@ public final class EtcdClient implements Etcd {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final int READ_ATTEMPTS = 3;
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** The status codes with which etcd indicates that a request definitely had no effect. */
-    private static final Set<Status.Code> DEFINITE_FAILURES = EnumSet.of(
-            Status.Code.INVALID_ARGUMENT,
-            Status.Code.FAILED_PRECONDITION,
-            Status.Code.RESOURCE_EXHAUSTED,
-            Status.Code.PERMISSION_DENIED,
-            Status.Code.UNAUTHENTICATED,
-            Status.Code.OUT_OF_RANGE,
-            Status.Code.NOT_FOUND,
-            Status.Code.UNIMPLEMENTED);
 
     /**
      * The status codes after which the auth token is discarded. etcd returns them when the token has expired, or when
@@ -148,8 +136,7 @@ public final class EtcdClient implements Etcd {
                     LeaseRevokeRequest.newBuilder().setID(lease).build(),
                     CALL_TIMEOUT);
         } catch (EtcdException e) {
-            if (!(e.getCause() instanceof StatusRuntimeException status)
-                    || status.getStatus().getCode() != Status.Code.NOT_FOUND) {
+            if (!e.isDefinite() || !e.hasCode(Status.Code.NOT_FOUND)) {
                 throw e; // only NOT_FOUND is ignored: the lease has already expired
             }
         }
@@ -240,20 +227,14 @@ public final class EtcdClient implements Etcd {
     }
 
     private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {
-        Status status = e.getStatus();
-        boolean isDefinite = DEFINITE_FAILURES.contains(status.getCode());
-        if (STALE_TOKEN_CODES.contains(status.getCode())) {
+        EtcdException failure = EtcdException.of(e);
+        if (STALE_TOKEN_CODES.contains(e.getStatus().getCode())) {
             token = null; // the next call authenticates again
         }
-        if (!isDefinite) {
+        if (failure.mayBeInFlight()) {
             channels.failOver(member);
         }
-        // For a failed connection, gRPC's description is only "io exception", and the cause has the reason.
-        String description = status.getDescription() == null ? "" : " " + status.getDescription();
-        String reason = status.getCause() == null
-                ? ""
-                : " (" + Throwables.getRootCause(e).getMessage() + ")";
-        return new EtcdException("etcd: " + status.getCode() + description + reason, isDefinite, e);
+        return failure;
     }
 
     @Override

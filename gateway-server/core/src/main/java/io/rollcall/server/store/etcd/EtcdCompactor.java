@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
@@ -113,7 +114,7 @@ public final class EtcdCompactor {
                     .build();
             return response.getCount() > etcd.range(own).getCount();
         } catch (EtcdException e) {
-            if (e.isDefinite()) {
+            if (e.hasCode(Status.Code.PERMISSION_DENIED)) {
                 // etcd refused to count all keys, so the gateway's etcd user probably has restricted permissions. Treat
                 // that as a sign that other applications also use this etcd.
                 return true;

@@ -197,10 +197,21 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         try {
             return etcd.txn(request.build()).getSucceeded();
         } catch (EtcdException e) {
-            // If the first attempt was applied and only its response was lost, the retry fails its comparison.
-            if (!e.isDefinite()
-                    && (withRetries(() -> etcd.txn(request.build())).getSucceeded() || isApplied(changes))) {
+            // A full etcd would refuse a retry. If only the response was lost, the retry fails its comparison.
+            if (!e.isDefinite() && ((e.mayBeInFlight() && resend(request.build())) || isApplied(changes))) {
                 return true;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns true if etcd confirms that this attempt took effect. */
+    private boolean resend(TxnRequest request) throws IOException {
+        try {
+            return withRetries(() -> etcd.txn(request)).getSucceeded();
+        } catch (EtcdException e) {
+            if (e.isNoSpace()) {
+                return false;
             }
             throw e;
         }

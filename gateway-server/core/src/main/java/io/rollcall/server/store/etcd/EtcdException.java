@@ -1,24 +1,108 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.base.Throwables;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
 
-/** Thrown when a call to etcd fails. */
+/**
+ * Thrown when a call to etcd fails. Only some errors prove that a write had no effect:
+ *
+ * <pre>
+ *   Error                                       Effect     Reason
+ *   invalid or oversized request, unknown       none       etcd checks these before it changes a key
+ *     lease, bad credentials, no permission
+ *   "too many requests"                         none       etcd returns it instead of proposing the write
+ *   "database space exceeded" (NOSPACE)         possible   the write that exceeds the quota is applied and then
+ *                                                          reported as failed; later writes are refused
+ *   timeout, no leader, lost connection, and    possible,  the write may be in the Raft log or on its way there
+ *     any status from a proxy or from gRPC      even later
+ * </pre>
+ *
+ * <p>Sources, in etcd 3.4.23 and 3.5.16: {@code quotaApplierV3} and {@code applierV3Capped} in {@code apply.go},
+ * {@code processInternalRaftRequestOnce} in {@code v3_server.go}, and the codes in {@code rpctypes/error.go}.
+ */
 public final class EtcdException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final boolean isDefinite;
+    /** The prefix of etcd's own error messages. Proxies and gRPC use the same status codes with other meanings. */
+    private static final String FROM_ETCD = "etcdserver: ";
+
+    private static final String NO_SPACE = FROM_ETCD + "mvcc: database space exceeded";
+    private static final String OVERLOADED = FROM_ETCD + "too many requests";
+    private static final String OVERSIZED = "grpc: received message larger than max";
+
+    private static final Set<Status.Code> REFUSALS = EnumSet.of(
+            Status.Code.INVALID_ARGUMENT,
+            Status.Code.FAILED_PRECONDITION,
+            Status.Code.PERMISSION_DENIED,
+            Status.Code.UNAUTHENTICATED,
+            Status.Code.OUT_OF_RANGE,
+            Status.Code.NOT_FOUND);
+
+    private enum Effect {
+        NONE,
+        POSSIBLE,
+        POSSIBLE_EVEN_LATER
+    }
+
+    private final Effect effect;
 
     /**
      * @param message a description for the operator
-     * @param isDefinite true if the call definitely had no effect, or false if its outcome is unknown
+     * @param isDefinite true if the call definitely had no effect, or false if it may still take effect
      */
     public EtcdException(String message, boolean isDefinite, Throwable cause) {
-        super(message, cause);
-        this.isDefinite = isDefinite;
+        this(message, isDefinite ? Effect.NONE : Effect.POSSIBLE_EVEN_LATER, cause);
     }
 
-    /** Returns true if the call definitely had no effect, or false if its outcome is unknown. */
+    private EtcdException(String message, Effect effect, Throwable cause) {
+        super(message, cause);
+        this.effect = effect;
+    }
+
+    /** Classifies the failure of a gRPC call. */
+    public static EtcdException of(StatusRuntimeException failure) {
+        Status status = failure.getStatus();
+        // For a failed connection, gRPC's description is only "io exception", and the cause has the reason.
+        String description = status.getDescription() == null ? "" : " " + status.getDescription();
+        String reason = status.getCause() == null
+                ? ""
+                : " (" + Throwables.getRootCause(failure).getMessage() + ")";
+        return new EtcdException("etcd: " + status.getCode() + description + reason, effectOf(status), failure);
+    }
+
+    private static Effect effectOf(Status status) {
+        String description = Objects.requireNonNullElse(status.getDescription(), "");
+        if (description.equals(NO_SPACE)) {
+            return Effect.POSSIBLE;
+        }
+        boolean isRefusal = (description.startsWith(FROM_ETCD) && REFUSALS.contains(status.getCode()))
+                || description.equals(OVERLOADED)
+                || description.startsWith(OVERSIZED);
+        return isRefusal ? Effect.NONE : Effect.POSSIBLE_EVEN_LATER;
+    }
+
+    /** Returns true if the call definitely had no effect. */
     public boolean isDefinite() {
-        return isDefinite;
+        return effect == Effect.NONE;
+    }
+
+    /** Returns true if the call may yet take effect. Otherwise, a later read shows whether it has had an effect. */
+    boolean mayBeInFlight() {
+        return effect == Effect.POSSIBLE_EVEN_LATER;
+    }
+
+    /** Returns true if etcd has reached its storage quota. The call may have taken effect anyway. */
+    boolean isNoSpace() {
+        return effect == Effect.POSSIBLE;
+    }
+
+    boolean hasCode(Status.Code code) {
+        return getCause() instanceof StatusRuntimeException failure
+                && failure.getStatus().getCode() == code;
     }
 }

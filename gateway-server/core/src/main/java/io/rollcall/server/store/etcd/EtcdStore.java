@@ -232,7 +232,7 @@ public final class EtcdStore implements RegistryStore {
         pending = prepare(batch);
         PendingCommit.Outcome outcome;
         try {
-            outcome = settlePending(true);
+            outcome = settlePending();
         } catch (RuntimeException | Error e) {
             throw new CommitInDoubtException("a commit failed but may have reached etcd (" + e + ")", e);
         }
@@ -251,32 +251,26 @@ public final class EtcdStore implements RegistryStore {
 
     @Override
     public boolean resolveCommit() throws IOException {
-        return settlePending(false).isCommitted();
+        return settlePending().isCommitted();
     }
 
-    /**
-     * Resends the pending commit until its outcome is known or the commit timeout expires.
-     *
-     * @param isFirstAttempt true if the commit has never been sent
-     */
-    private PendingCommit.Outcome settlePending(boolean isFirstAttempt) throws IOException {
+    /** Resends the pending commit until its outcome is known or the commit timeout expires. */
+    private PendingCommit.Outcome settlePending() throws IOException {
         PendingCommit commit = Objects.requireNonNull(pending);
-        boolean mayBeInFlight = !isFirstAttempt;
         long startedAt = timeSource.read();
         EtcdException last;
         do {
             try {
                 return settled(commit, commit.attempt(etcd));
             } catch (EtcdException e) {
-                mayBeInFlight |= !e.isDefinite();
-                if (!mayBeInFlight) {
-                    return settled(commit, new PendingCommit.Outcome(0, List.of(), String.valueOf(e.getMessage())));
+                if (e.isNoSpace()) {
+                    // etcd stays full until an operator acts, so waiting would only delay the writer's other work.
+                    throw new CommitInDoubtException(
+                            "etcd has no space left, and an earlier attempt to commit may still reach it", e);
                 }
                 last = e;
             } catch (IOException e) {
-                throw mayBeInFlight
-                        ? new CommitInDoubtException("cannot read etcd's response to a commit (" + e + ")", e)
-                        : e;
+                throw new CommitInDoubtException("cannot read etcd's response to a commit (" + e + ")", e);
             }
         } while (pause() && timeSource.read() - startedAt < COMMIT_TIMEOUT.toNanos());
         throw new CommitInDoubtException(

@@ -8,6 +8,7 @@ import io.rollcall.server.registry.LogEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A commit whose outcome is not yet known. The same etcd transaction (txn) is resent until etcd gives a definite
@@ -21,13 +22,32 @@ import java.util.List;
  *     will never take effect.
  * </ul>
  *
- * <p>Used by one thread.
+ * <p>A full etcd refuses the txn without evaluating it, and its error does not show whether the txn was applied (see
+ * {@link EtcdException}). The outcome is then read from the same keys. If they are unchanged, the commit has failed,
+ * unless an attempt that got no response can still reach etcd. In that case, the outcome stays unknown until the keys
+ * change or etcd accepts the txn again.
  *
- * @param claims this gateway's ownership claims on the affected slots. A slot is a group of namespaces with one owner.
- * @param changes the commit's effect on each namespace. If the txn fails, etcd's response contains one read result for
- *     each element of {@code claims}, followed by one for each element of {@code changes}, in list order.
+ * <p>Used by one thread.
  */
-record PendingCommit(TxnRequest request, List<Claim> claims, List<Change> changes) {
+final class PendingCommit {
+    private final TxnRequest request;
+    private final List<Claim> claims;
+    private final List<Change> changes;
+    private boolean mayBeInFlight;
+    /** The NOSPACE error, if it was the response to the only attempt. A read then settles the outcome. */
+    private @Nullable EtcdException noSpace;
+
+    /**
+     * @param claims this gateway's ownership claims on the affected slots. A slot is a group of namespaces with one
+     *     owner.
+     * @param changes the commit's effect on each namespace. If the txn fails, etcd's response contains one read result
+     *     for each element of {@code claims}, followed by one for each element of {@code changes}, in list order.
+     */
+    PendingCommit(TxnRequest request, List<Claim> claims, List<Change> changes) {
+        this.request = request;
+        this.claims = claims;
+        this.changes = changes;
+    }
 
     /** @param token the fencing token, which is the etcd revision at which this gateway claimed the slot */
     record Claim(int slot, long token) {}
@@ -55,17 +75,69 @@ record PendingCommit(TxnRequest request, List<Claim> claims, List<Change> change
         }
     }
 
+    List<Change> changes() {
+        return changes;
+    }
+
     /**
-     * Sends the commit's etcd transaction once, without retrying.
+     * Makes one attempt to commit, or to learn the outcome of the earlier attempts.
      *
-     * @throws EtcdException if the call failed; {@link EtcdException#isDefinite} is true if the call definitely had no
-     *     effect
+     * @throws EtcdException if the outcome is still unknown
+     * @throws IOException if etcd's response cannot be read
      */
     Outcome attempt(Etcd etcd) throws IOException {
-        TxnResponse response = etcd.txn(request);
+        if (noSpace != null) {
+            return readOutcome(etcd, noSpace);
+        }
+        boolean isFirst = !mayBeInFlight;
+        mayBeInFlight = true; // also if the call throws an unexpected exception
+        TxnResponse response;
+        try {
+            response = etcd.txn(request);
+        } catch (EtcdException e) {
+            if (isFirst && e.isDefinite()) {
+                return refused(e);
+            }
+            if (!e.isNoSpace()) {
+                throw e;
+            }
+            if (isFirst) {
+                mayBeInFlight = false;
+                noSpace = e;
+            }
+            return readOutcome(etcd, e);
+        }
         if (response.getSucceeded()) {
             return new Outcome(response.getHeader().getRevision(), List.of(), "");
         }
+        try {
+            return afterFailedComparison(response);
+        } catch (IOException e) {
+            if (isFirst) {
+                return refused(e);
+            }
+            throw e;
+        }
+    }
+
+    /** Evaluates the txn without its writes, which makes it a linearizable read that a full etcd accepts. */
+    private Outcome readOutcome(Etcd etcd, EtcdException refusal) throws IOException {
+        TxnResponse response = etcd.txn(request.toBuilder().clearSuccess().build());
+        if (!response.getSucceeded()) {
+            return afterFailedComparison(response);
+        }
+        if (mayBeInFlight) {
+            throw refusal;
+        }
+        return refused(refusal);
+    }
+
+    private static Outcome refused(IOException refusal) {
+        return new Outcome(0, List.of(), String.valueOf(refusal.getMessage()));
+    }
+
+    /** A comparison that has failed can never hold again, so no attempt can take effect after this response. */
+    private Outcome afterFailedComparison(TxnResponse response) throws IOException {
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
             for (KeyValue value : read(response, claims.size() + i)) {

@@ -74,6 +74,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>Requests are lost before or after they take effect, or take effect late.
+ * <li>etcd runs out of space, and may apply a write that it reports as failed.
  * <li>etcd leases expire early, and etcd temporarily loses its quorum.
  * <li>Watches lag, deliver duplicates and miss compacted events.
  * <li>Gateways crash, shut down, pause, or are partitioned in the middle of a commit. Their clocks drift by up to 1%.
@@ -106,6 +107,7 @@ final class ClusterSimulation {
 
     private final Random random;
     private final FakeEtcd etcd = new FakeEtcd(this::onWrite);
+    private final SpaceQuota space;
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final Gateway[] gateways = new Gateway[GATEWAYS];
     private final Client[] clients = new Client[NODES];
@@ -136,6 +138,7 @@ final class ClusterSimulation {
 
     ClusterSimulation(long seed) {
         this.random = new Random(seed);
+        this.space = new SpaceQuota(etcd, random, () -> now, this::logEvent);
         for (int i = 0; i < GATEWAYS; i++) {
             gateways[i] = new Gateway(i);
         }
@@ -797,6 +800,9 @@ final class ClusterSimulation {
                 delayedRequests.add(request);
             }
             requireReachable();
+            if (!isConverging) {
+                space.check(request);
+            }
             if (chance(0.02)) {
                 delayedRequests.add(request);
                 throw lost();

@@ -11,6 +11,7 @@ import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.SteppedRegistry;
@@ -41,11 +42,26 @@ class CommitInDoubtTest {
     private final ReliableEtcd connection = new ReliableEtcd() {
         @Override
         public TxnResponse txn(TxnRequest request) throws EtcdException {
+            if (isFull && request.getSuccessCount() > 0) {
+                throw FakeEtcd.noSpace();
+            }
+            if (delaysNextRequest) {
+                delaysNextRequest = false;
+                isFull = true;
+                delayed = request;
+                throw new EtcdException("no response", false, new IOException("in a test"));
+            }
             TxnResponse response = super.txn(request);
             return faults.isEmpty() ? response : faults.remove().apply(response);
         }
     };
     private SteppedRegistry registry;
+    private boolean isFull;
+    /** If true, the next txn is held in {@link #delayed} without a response, and etcd then becomes full. */
+    private boolean delaysNextRequest;
+
+    private TxnRequest delayed;
+    private int retractions;
 
     @BeforeEach
     void becomeOwner() throws IOException {
@@ -57,8 +73,13 @@ class CommitInDoubtTest {
                 new SecureRandom(),
                 EtcdStore.TimeSource.real(() -> connection.now),
                 Runnable::run);
-        registry = new SteppedRegistry(
-                gateway.store, new DiscardingAuditSink(), List.of(ALPHA), List.of(), () -> connection.now);
+        AuditSink audit = new DiscardingAuditSink() {
+            @Override
+            public void retract() {
+                retractions++;
+            }
+        };
+        registry = new SteppedRegistry(gateway.store, audit, List.of(ALPHA), List.of(), () -> connection.now);
         long before = connection.etcd.revision();
         gateway.tick();
         connection
@@ -91,6 +112,44 @@ class CommitInDoubtTest {
             return garbled.build();
         });
         assertIsAppliedOnceSettled();
+    }
+
+    @Test
+    void d2_aCommitThatFillsEtcd_isAcknowledged() {
+        faults.add(response -> {
+            isFull = true;
+            throw FakeEtcd.noSpace();
+        });
+        assertThat(register(1)).isCompleted();
+        assertThat(retractions).isZero();
+    }
+
+    @Test
+    void d2_aCommitThatAFullEtcdRefuses_isRetracted_andTheOwnerContinues() {
+        isFull = true;
+        assertThat(register(1)).isCompletedExceptionally();
+        assertThat(retractions).isOne();
+
+        isFull = false;
+        assertThat(register(1)).isCompleted();
+    }
+
+    @Test
+    void d2_anAttemptInFlight_keepsTheCommitInDoubt_untilAReadShowsIt() {
+        delaysNextRequest = true;
+        assertThat(register(1)).isCompletedExceptionally();
+        registry.turn();
+
+        connection.etcd.txn(delayed);
+        registry.turn();
+        assertThat(registry.registry().of(ALPHA).state().node(NodeId.of(1))).isPresent();
+        assertThat(retractions).isZero();
+    }
+
+    private CompletableFuture<?> register(int node) {
+        CompletableFuture<?> reply = registry.registry().of(ALPHA).submit(CALLER, Registrations.command(node, 1));
+        registry.turn();
+        return reply;
     }
 
     private void assertIsAppliedOnceSettled() {

@@ -85,6 +85,26 @@ class EtcdConsoleStoreTest {
         assertThat(store.get(Kind.ACCOUNT, "anna")).isEqualTo("reset");
     }
 
+    @Test
+    void writeThatFillsEtcd_isReportedAsApplied_andTheNextWriteFails() throws IOException {
+        ReliableEtcd filling = new ReliableEtcd() {
+            private boolean isFull;
+
+            @Override
+            public TxnResponse txn(TxnRequest request) throws EtcdException {
+                if (!isFull) {
+                    isFull = true;
+                    super.txn(request);
+                }
+                throw FakeEtcd.noSpace();
+            }
+        };
+        EtcdConsoleStore store = StoreInternals.consoleStore(filling, "/rollcall/");
+        assertThat(store.commit(CREATE)).isTrue();
+        assertThatThrownBy(() -> store.commit(List.of(new Change(Kind.ACCOUNT, "anna", "chosen", "reset"))))
+                .hasMessageContaining("database space exceeded");
+    }
+
     private interface Transaction {
         TxnResponse run(TxnRequest request) throws IOException;
     }

@@ -4,7 +4,10 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RangeRequest;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,6 +119,38 @@ class EtcdSharingTest {
         }
         assertStateMatches(stored());
         assertThat(stored().history()).isEqualTo(committed);
+    }
+
+    /** etcd applies the write that exceeds its quota only in a narrow race, so this test arranges the same result. */
+    @Test
+    void d2_aCommitThatFillsEtcd_succeeds_andLaterOnesFail_untilTheAlarmIsDisarmed() throws Exception {
+        EtcdProcess small = open(EtcdProcess.start(dir, 1, "--quota-backend-bytes=1000000"));
+        TxnRequest tooLarge = TxnRequest.newBuilder()
+                .addSuccess(Requests.put(ByteString.copyFromUtf8("x"), ByteString.copyFrom(new byte[1_000_000]), 0))
+                .build();
+        ByteString commitKey = new EtcdKeys(prefix).commit(alpha.name());
+        AtomicBoolean hasFilled = new AtomicBoolean();
+        Etcd etcd = open(new LossyEtcd(EtcdStoreTest.client(small)) {
+            @Override
+            public TxnResponse txn(TxnRequest request) throws EtcdException {
+                TxnResponse response = super.txn(request);
+                boolean isCommit = request.getCompareList().stream()
+                        .anyMatch(compare -> compare.getKey().equals(commitKey));
+                return isCommit && !hasFilled.getAndSet(true) ? super.txn(tooLarge) : response;
+            }
+        });
+        EtcdStoreFixture first = store(etcd, "a").awaitOwnership();
+        startOn(first);
+        first.store.commit(List.of(alpha.register(1, 11).take()));
+
+        List<NamespaceChanges> second = List.of(alpha.register(2, 21).take());
+        assertThatThrownBy(() -> first.store.commit(second))
+                .isNotInstanceOf(CommitInDoubtException.class)
+                .hasMessageContaining("database space exceeded");
+        small.ctl("alarm", "disarm");
+        first.store.commit(second);
+        assertStateMatches(
+                Snapshot.read(etcd, new EtcdKeys(prefix)).namespaces().get(alpha.name()));
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.rollcall.etcd.Compare;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
@@ -40,6 +41,13 @@ public final class FakeEtcd {
     /** @param onPut called synchronously for each value that is put */
     public FakeEtcd(Consumer<KeyValue> onPut) {
         this.onPut = onPut;
+    }
+
+    /** Returns the exception that the client throws for a full etcd's error. */
+    public static EtcdException noSpace() {
+        return EtcdException.of(Status.RESOURCE_EXHAUSTED
+                .withDescription("etcdserver: mvcc: database space exceeded")
+                .asRuntimeException());
     }
 
     public long revision() {

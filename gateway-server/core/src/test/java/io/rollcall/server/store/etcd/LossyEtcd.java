@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** Wraps a real etcd client and drops selected txn requests or replies. Must be configured from one thread. */
-final class LossyEtcd implements Etcd {
+class LossyEtcd implements Etcd {
     private final Etcd etcd;
     private final Deque<Loss> losses = new ArrayDeque<>();
     private BeforeWatch beforeWatch = () -> {};
