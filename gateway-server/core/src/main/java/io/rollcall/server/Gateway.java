@@ -38,6 +38,7 @@ import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import io.rollcall.server.ops.health.Readiness;
 import io.rollcall.server.ops.health.ServingState;
+import io.rollcall.server.ops.health.StartupRetry;
 import io.rollcall.server.ops.logging.LogLevel;
 import io.rollcall.server.ops.logging.OpenFilesLogFilter;
 import io.rollcall.server.ops.metrics.GatewayMetrics;
@@ -158,7 +159,8 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Creates all features and starts serving. If this method throws, it leaves no resource open.
+     * Creates all features and starts serving. Waits for as long as etcd is unavailable. If this method throws, it
+     * leaves no resource open.
      *
      * @throws IOException if a native library, a file, a port or the store cannot be used
      * @throws IllegalArgumentException if a certificate, key or trust bundle is invalid; the message names the file
@@ -171,6 +173,10 @@ public final class Gateway implements AutoCloseable {
         // Load the native libraries before any file is opened, so that their failure is not reported as a file error.
         TlsLibrary.require();
         SqliteLibrary.require();
+        return new StartupRetry(config, dependencies.ticker()).run(() -> startOnce(config, dependencies));
+    }
+
+    private static Gateway startOnce(GatewayConfig config, Dependencies dependencies) throws IOException {
         Lifecycle lifecycle = new Lifecycle();
         try {
             Gateway gateway = new Gateway(config, dependencies, lifecycle);

@@ -21,7 +21,9 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,15 +94,22 @@ public final class Main {
                         Runtime.getRuntime().maxMemory(),
                         PlatformDependent.maxDirectMemory())
                 .forEach(log::warn);
+        // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
+        AtomicReference<Runnable> onExit =
+                new AtomicReference<>(() -> Runtime.getRuntime().halt(0));
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> Objects.requireNonNull(onExit.get()).run(), "shutdown"));
         Lifecycle lifecycle = new Lifecycle();
         try {
             Gateway gateway = lifecycle.register(starter.start(config));
             gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(gateway), "shutdown"));
+            onExit.set(() -> shutDown(gateway));
             password.ifPresent(file -> out.println("Console sign-in: user admin, password in " + file));
             out.println(readyLine(gateway));
         } catch (IOException | RuntimeException | Error e) {
+            onExit.set(() -> {}); // keeps the exit code of the failure
             lifecycle.closeAfter(e);
             throw e;
         }

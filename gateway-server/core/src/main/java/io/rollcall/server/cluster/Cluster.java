@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.base.Throwables;
 import com.google.common.io.Closer;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
@@ -15,6 +16,7 @@ import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.etcd.EtcdException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -66,6 +68,17 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * @throws IllegalArgumentException if other gateways could not reach this gateway at that address
      */
     void checkAddress(GatewayConfig changed);
+
+    /** Returns whether a startup has failed only because the shared store is temporarily unavailable. */
+    static boolean isOutage(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof EtcdException etcd && etcd.isTemporary());
+    }
+
+    /** Checks that the shared store responds, without opening or changing anything. */
+    static void checkStore(GatewayConfig config) throws IOException {
+        EtcdCluster.connect(config).close();
+    }
 
     Audit audit();
 

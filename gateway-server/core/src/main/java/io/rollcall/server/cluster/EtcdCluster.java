@@ -94,12 +94,12 @@ final class EtcdCluster implements Cluster {
         this.clock = clock;
         this.ticker = ticker;
         this.resources = resources;
+        EtcdClient etcd = connect(config);
+        resources.register(etcd::close);
         audit = Audit.open(
                 dataDir, Optional.empty(), AuditSettings.from(config), clock, ticker, Version.current(), alarms);
         resources.register(audit::close);
         SecureRandom random = new SecureRandom();
-        EtcdClient etcd = new EtcdClient(EtcdAddress.of(config));
-        resources.register(etcd::close);
         SeenRevision seen = SeenRevision.in(dataDir, random);
         String self = seen.gateway();
         String prefix = config.get(Setting.ETCD_PREFIX);
@@ -170,6 +170,10 @@ final class EtcdCluster implements Cluster {
 
     private boolean isParticipating() {
         return loop.isParticipating();
+    }
+
+    static EtcdClient connect(GatewayConfig config) throws IOException {
+        return EtcdClient.open(EtcdAddress.of(config), new EtcdKeys(config.get(Setting.ETCD_PREFIX)));
     }
 
     static void checkCredentials(GatewayConfig config, Clock clock) throws IOException {

@@ -100,6 +100,14 @@ final class EtcdMaintenance {
                             + String.join(", ", differing),
                     "a namespace's behavior depends on which gateway currently owns it",
                     "give all gateways the same configuration and restart them one at a time");
+            String strays = etcd.describeStrays();
+            alarms.raiseIf(
+                    !strays.isEmpty(),
+                    AlarmType.ETCD_CLUSTER_MISMATCH,
+                    strays,
+                    "this gateway does not use those endpoints",
+                    "correct etcd-endpoints or its DNS records before the next restart. If etcd was restored as a new"
+                            + " cluster, run scripts/adopt-restore and restart all gateways");
             store.rollbackDetector().markRegistry();
             StatusResponse status = etcd.status();
             checkVersion(status.getVersion());

@@ -117,7 +117,8 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> list(text, EtcdEndpoint::parse),
-            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.",
+            "Comma-separated host:port addresses or URLs of the etcd members. A name may have several addresses. "
+                    + "Required if store is etcd.",
             "LIST");
     /** The value is empty if the gateway connects to etcd without TLS. */
     public static final Setting<Optional<Path>> ETCD_CA = optionalPath(

@@ -1,13 +1,20 @@
 package io.rollcall.server.transport;
 
+import com.google.common.base.Throwables;
+import com.google.common.net.InetAddresses;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.CertificateChain;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.tls.ServerTrust;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -22,25 +29,43 @@ public final class EtcdTransport {
     /**
      * Reads the files, and returns a builder for a channel to one etcd member.
      *
+     * @param member the name for which the member's certificate must be valid
+     * @param socket the resolved address to connect to
      * @param ca the file with etcd's CAs, or empty to connect without TLS
      * @param key the file with the key for {@code certificate}; must be present if the certificate is
      * @throws IllegalArgumentException if a file cannot be used; the message names the setting and the file
      */
     public static ManagedChannelBuilder<?> builder(
-            HostPort member, Optional<Path> ca, Optional<Path> certificate, Optional<Path> key) {
+            HostPort member,
+            InetSocketAddress socket,
+            Optional<Path> ca,
+            Optional<Path> certificate,
+            Optional<Path> key) {
+        // gRPC rejects an address that carries a name such as etcd_1, so only the authority has the name.
+        InetAddress unnamed = InetAddresses.forString(socket.getAddress().getHostAddress());
+        NettyChannelBuilder channel = NettyChannelBuilder.forAddress(new InetSocketAddress(unnamed, socket.getPort()))
+                .overrideAuthority(member.toString());
         if (ca.isEmpty()) {
-            return HostChannels.builder(member).usePlaintext();
+            return channel.usePlaintext();
         }
         SslContextBuilder tls = GrpcSslContexts.forClient().keyStoreType(ServerTls.KEY_STORE_TYPE);
         certificate.ifPresent(file -> addCertificate(tls, file, key.orElseThrow()));
         try {
             X509TrustManager trust = ServerTrust.trustManager(PemFile.certificates("etcd-ca", ca.get()));
             tls.trustManager(Host.isUriHost(member.host()) ? trust : new LenientNameTrustManager(trust, member.host()));
-            return HostChannels.builder(member).sslContext(tls.build());
+            return channel.sslContext(tls.build());
         } catch (GeneralSecurityException | SSLException e) {
             throw new IllegalArgumentException(
                     "the TLS library rejected etcd-ca, etcd-certificate or etcd-key: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns whether a connection has failed because one side rejected the other's certificate or protocol. */
+    public static boolean isTlsRejection(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof SSLException
+                        && !(cause instanceof SslHandshakeTimeoutException)
+                        && !(cause instanceof SslClosedEngineException));
     }
 
     private static void addCertificate(SslContextBuilder tls, Path certificate, Path keyFile) {

@@ -80,6 +80,13 @@ public final class EtcdProcess implements AutoCloseable {
             process = run();
         }
 
+        /** Kills the member, and starts an empty etcd with another cluster id at the same address. */
+        public void replaceWithNewCluster(Path dataDir) throws IOException, InterruptedException {
+            kill();
+            command.addAll(List.of("--data-dir=" + dataDir, "--initial-cluster-token=replacement"));
+            start();
+        }
+
         /** Sends a signal, such as {@code STOP} or {@code CONT}, to the member's process. */
         public void signal(String name) throws IOException, InterruptedException {
             new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))

@@ -10,6 +10,8 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.testing.RsaKeys;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -37,13 +39,14 @@ class EtcdTransportTest {
                     new PemObject("RSA PRIVATE KEY", pkcs8.getPrivateKey().getOctets()));
         }
         HostPort member = new HostPort("localhost", 2379);
+        InetSocketAddress socket = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2379);
         Optional<Path> caFile = write("ca.pem", ca.credential().certificatePem());
         Optional<Path> certificate = write("client.pem", client.certificatePem());
         Optional<Path> key = write("client.key", pkcs1.toString());
 
-        assertThatCode(() -> EtcdTransport.builder(member, caFile, certificate, key))
+        assertThatCode(() -> EtcdTransport.builder(member, socket, caFile, certificate, key))
                 .doesNotThrowAnyException();
-        assertThatThrownBy(() -> EtcdTransport.builder(member, caFile, caFile, key))
+        assertThatThrownBy(() -> EtcdTransport.builder(member, socket, caFile, caFile, key))
                 .hasMessageContaining("client.key does not belong to the certificate");
     }
 

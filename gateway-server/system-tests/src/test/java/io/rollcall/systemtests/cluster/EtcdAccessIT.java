@@ -78,8 +78,13 @@ class EtcdAccessIT {
             etcd.ctl("user", "grant-role", "rollcall", "rollcall");
             etcd.ctl("auth", "enable");
             Path login = dir.resolve("login");
-            Files.writeString(login, "rollcall:s3cret\n");
             options.addAll(List.of("--etcd-login", login.toString()));
+            Files.writeString(login, "rollcall:wrong\n");
+            assertThatThrownBy(() -> InProcessGateway.start(dir.resolve("a"), options.toArray(String[]::new))
+                            .close())
+                    .as("a wrong password is not waited for")
+                    .hasMessageContaining("authentication failed");
+            Files.writeString(login, "rollcall:s3cret\n");
             try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("a"), options.toArray(String[]::new));
                     MemberChannel channel = node(gateway, 1)) {
                 assertThat(register(channel, 1, 11).getStatus()).isEqualTo("registered");
@@ -131,7 +136,8 @@ class EtcdAccessIT {
     void hostNamesWithUnderscores_reachEtcdAndOtherGateways_andAreCheckedAgainstEtcdsCertificate(@TempDir Path dir)
             throws Exception {
         CertificateIssuer issuer = CertificateIssuer.selfSigned(CertificateSpec.authority("etcd"), Clock.systemUTC());
-        Credential server = issuer.certificate(CertificateSpec.server("CN=etcd").host("etcd_1"));
+        Credential server = issuer.certificate(
+                CertificateSpec.server("CN=etcd").host("etcd_1").host("etcd.example"));
         Credential client = issuer.certificate(CertificateSpec.client("CN=gateway", "spiffe://example.org/gateway"));
         Path ca = Files.writeString(dir.resolve("ca.pem"), issuer.credential().certificatePem());
         EtcdProcess.Tls tls = new EtcdProcess.Tls(
@@ -141,7 +147,8 @@ class EtcdAccessIT {
                 ca,
                 Files.writeString(dir.resolve("client.pem"), client.certificatePem()),
                 Files.writeString(dir.resolve("client.key"), client.keyPem()));
-        Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost etcd_1 etcd_2 gateway_1\n");
+        Path hosts =
+                Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost etcd.example etcd_1 etcd_2 gateway_1\n");
         GatewayJvm jvm = new GatewayJvm().options(List.of("-Djdk.net.hosts.file=" + hosts));
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), tls)) {
             Function<String, String[]> via = host -> new String[] {
@@ -160,7 +167,7 @@ class EtcdAccessIT {
                             .options("--host", "gateway_1")
                             .options("--peer-port=0")
                             .startProcess(jvm);
-                    GatewayProcess second = GatewayPair.second(first, dir, via.apply("etcd_1"))
+                    GatewayProcess second = GatewayPair.second(first, dir, via.apply("etcd.example"))
                             .options("--peer-port=0")
                             .startProcess(jvm);
                     MemberChannel channel = node(second, 1)) {

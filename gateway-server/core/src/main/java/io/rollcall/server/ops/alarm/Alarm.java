@@ -94,6 +94,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         ETCD_ROLLED_BACK,
         /**
+         * An address in etcd-endpoints belongs to another etcd cluster than the one with which this gateway started.
+         * The gateway does not use that address.
+         */
+        ETCD_CLUSTER_MISMATCH,
+        /**
          * This gateway cannot reach etcd, or etcd has no quorum. The gateway reports its state as stale, and refuses all
          * requests if another gateway has newer state.
          */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HealthProbes implements MonitoringEndpoint {
     /** The liveness probe. Status 503 means that the gateway should be restarted. */
-    private static final String LIVE = "/livez";
+    static final String LIVE = "/livez";
 
     /** The readiness probe. Status 503 means that new connections should go to another gateway. */
     private static final String READY = "/readyz";

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Reads the latest change log entries of all namespaces from etcd. Each namespace has a "commit key" that is
@@ -121,8 +122,10 @@ final class CommitHistory implements Etcd.Listener {
             while (!pendingKeys.isEmpty()) {
                 List<Event> events = eventQueue.poll(EVENT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 if (events == null) {
-                    throw new IOException(
-                            "timed out while reading the commit history from etcd; check the health of the etcd members");
+                    throw new EtcdException(
+                            "timed out while reading the commit history from etcd; check the health of the etcd members",
+                            false,
+                            new TimeoutException());
                 }
                 if (restartRevision > 0) {
                     return false;

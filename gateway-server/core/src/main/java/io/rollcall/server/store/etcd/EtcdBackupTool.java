@@ -29,6 +29,7 @@ import java.util.Map;
 public final class EtcdBackupTool {
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
+    private static final int CONNECT_ATTEMPTS = 3;
 
     private EtcdBackupTool() {}
 
@@ -67,7 +68,7 @@ public final class EtcdBackupTool {
                     task.errorPrefix + "store is " + config.get(Setting.STORE) + " (expected: etcd)", BAD_ARGUMENTS);
         }
         SecureRandom random = new SecureRandom();
-        try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
+        try (EtcdClient etcd = connect(config)) {
             EtcdRegistry registry = new EtcdRegistry(etcd, config.get(Setting.ETCD_PREFIX));
             switch (task) {
                 case BACKUP -> {
@@ -89,6 +90,19 @@ public final class EtcdBackupTool {
         } catch (EtcdRegistry.UnfinishedException e) {
             // The task's prefix would wrongly state that etcd is unchanged.
             Program.exit(String.valueOf(e.getMessage()), FAILED);
+        }
+    }
+
+    /** Tries a few times if etcd does not respond, but does not wait for etcd as a gateway does. */
+    private static EtcdClient connect(GatewayConfig config) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return EtcdClient.open(EtcdAddress.of(config), new EtcdKeys(config.get(Setting.ETCD_PREFIX)));
+            } catch (EtcdException e) {
+                if (!e.isTemporary() || attempt == CONNECT_ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.rollcall.server.store.etcd;
 
 import io.grpc.ManagedChannel;
-import io.rollcall.net.HostPort;
+import io.grpc.ManagedChannelBuilder;
 import io.rollcall.server.transport.EtcdTransport;
+import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,37 +18,55 @@ final class EtcdChannels implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 1 << 30;
 
     private final EtcdAddress address;
-    private int member;
+    private final EtcdEndpoints endpoints;
+    private @Nullable MemberAddress member;
     private @Nullable ManagedChannel open;
     private boolean isClosed;
 
-    EtcdChannels(EtcdAddress address) {
+    EtcdChannels(EtcdAddress address, EtcdEndpoints endpoints) {
         this.address = address;
+        this.endpoints = endpoints;
     }
 
     /**
      * Returns the current connection. Certificates are reloaded for each new connection, so that renewed certificates
      * take effect.
      *
-     * @throws EtcdException if the certificate or key files cannot be read
+     * @throws EtcdException if the certificate or key files cannot be read, or no endpoint has an address
      */
-    synchronized ManagedChannel current() throws EtcdException {
+    ManagedChannel current() throws EtcdException {
+        if (endpoints.all().isEmpty()) {
+            endpoints.resolve(); // Later lookups run in the background.
+        }
+        return currentOrNext();
+    }
+
+    private synchronized ManagedChannel currentOrNext() throws EtcdException {
         ManagedChannel channel = open;
         if (channel == null) {
             if (isClosed) {
                 throw new EtcdException("the gateway is shutting down", true, new IllegalStateException());
             }
-            channel = connect(address.members().get(member));
+            MemberAddress next = endpoints.next(member);
+            member = next;
+            log.debug("connecting to etcd member {}", next);
+            channel = builder(next)
+                    .intercept(new ClusterIdInterceptor(endpoints, next))
+                    .build();
             open = channel;
         }
         return channel;
     }
 
-    private ManagedChannel connect(HostPort endpoint) throws EtcdException {
+    /** Returns a builder for a separate connection, whose responses are not checked. */
+    ManagedChannelBuilder<?> builder(MemberAddress to) throws EtcdException {
+        if (to.socket().isUnresolved()) {
+            String host = to.endpoint().host();
+            throw new EtcdException("cannot resolve the host name " + host, false, new UnknownHostException(host));
+        }
         try {
-            return EtcdTransport.builder(endpoint, address.ca(), address.certificate(), address.key())
-                    .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-                    .build();
+            return EtcdTransport.builder(to.endpoint(), to.socket(), address.ca(), address.certificate(), address.key())
+                    .maxInboundMessageSize(MAX_MESSAGE_BYTES);
         } catch (IllegalArgumentException e) {
             throw new EtcdException(String.valueOf(e.getMessage()), true, e);
         }
@@ -56,8 +76,7 @@ final class EtcdChannels implements AutoCloseable {
     synchronized void failOver(ManagedChannel failed) {
         if (open == failed) {
             open = null;
-            member = (member + 1) % address.members().size();
-            log.debug("failing over to etcd member {}", address.members().get(member));
+            endpoints.failed(Objects.requireNonNull(member));
             failed.shutdown(); // lets other threads' in-flight calls finish
         }
     }

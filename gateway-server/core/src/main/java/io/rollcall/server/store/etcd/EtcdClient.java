@@ -1,9 +1,11 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -22,6 +24,7 @@ import io.rollcall.etcd.LeaseKeepAliveRequest;
 import io.rollcall.etcd.LeaseRevokeRequest;
 import io.rollcall.etcd.MaintenanceGrpc;
 import io.rollcall.etcd.MemberListRequest;
+import io.rollcall.etcd.MemberListResponse;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.StatusRequest;
@@ -30,22 +33,31 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC client for etcd. It retries reads but not transactions, because only the caller knows whether a transaction is
- * safe to resend. Thread-safe.
+ * safe to resend. The client stays with one etcd cluster: it checks the cluster id before it uses a connection, and in
+ * every response. Thread-safe.
  */
 public final class EtcdClient implements Etcd {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(5);
     private static final int READ_ATTEMPTS = 3;
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -57,13 +69,115 @@ public final class EtcdClient implements Etcd {
             EnumSet.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
 
     private final EtcdAddress address;
+    private final EtcdEndpoints endpoints;
     private final EtcdChannels channels;
     private final ScheduledExecutorService watches = new SharedTimer("etcd-watches");
+    private final ScheduledExecutorService endpointChecks = new SharedTimer("etcd-endpoints");
+    private final ExecutorService surveys = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setNameFormat("etcd-survey")
+            .setDaemon(true)
+            .build());
     private volatile @Nullable String token;
+    /** The connection whose cluster id has been checked, or null if there is none. */
+    private volatile @Nullable ManagedChannel checked;
 
+    /** Creates a client for the etcd cluster that responds first. Use {@link #open} to compare the endpoints. */
     public EtcdClient(EtcdAddress address) {
+        this(address, EtcdEndpoints.Resolver.DNS);
+    }
+
+    EtcdClient(EtcdAddress address, EtcdEndpoints.Resolver resolver) {
         this.address = address;
-        this.channels = new EtcdChannels(address);
+        this.endpoints = new EtcdEndpoints(address.members(), resolver);
+        this.channels = new EtcdChannels(address, endpoints);
+        repeat(endpoints::resolve, LOOKUP_INTERVAL);
+        repeat(this::checkEndpoints, SURVEY_INTERVAL);
+    }
+
+    private void repeat(Runnable task, Duration interval) {
+        var unused = endpointChecks.scheduleWithFixedDelay(
+                task, interval.toSeconds(), interval.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /**
+     * Creates a client after checking that the endpoints belong to one etcd cluster. If some are down, those that
+     * respond could all be strays, so most endpoints must respond or be in the cluster's member list. Half of them are
+     * enough if the cluster already has a registry. Writes nothing, and blocks for a few seconds if a member hangs.
+     *
+     * @throws EtcdException if too few endpoints respond
+     * @throws IOException if the endpoints belong to different clusters
+     */
+    public static EtcdClient open(EtcdAddress address, EtcdKeys keys) throws IOException {
+        EtcdClient client = new EtcdClient(address);
+        try {
+            client.selectCluster(keys);
+            return client;
+        } catch (IOException | RuntimeException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    private void selectCluster(EtcdKeys keys) throws IOException {
+        checkCredentialFiles();
+        endpoints.resolve();
+        EndpointSurvey survey = checkEndpoints();
+        survey.requireOneCluster();
+        boolean isConfirmed =
+                switch (survey.support()) {
+                    case MAJORITY -> true;
+                    case HALF -> range(Requests.get(keys.meta())).getKvsCount() > 0;
+                    case MINORITY -> false;
+                };
+        if (!isConfirmed) {
+            throw survey.unconfirmed();
+        }
+    }
+
+    /** Contacts every address, to find strays and the members that are suitable for a failover. */
+    EndpointSurvey checkEndpoints() {
+        EndpointSurvey survey = EndpointSurvey.of(endpoints.all(), this::survey, surveys);
+        survey.responses()
+                .forEach((member, list) ->
+                        endpoints.responded(member, list.getHeader().getClusterId()));
+        survey.failures().keySet().forEach(endpoints::foundDown);
+        return survey;
+    }
+
+    private MemberListResponse survey(MemberAddress member) throws EtcdException {
+        ManagedChannel channel =
+                channels.builder(member).intercept(EtcdWatch.REQUIRE_LEADER).build();
+        try {
+            return memberList(channel, SURVEY_TIMEOUT);
+        } catch (StatusRuntimeException e) {
+            throw EtcdException.of(e);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Logs in only if etcd requires it, as recent versions do, because a stray may lack the gateway's user. */
+    private MemberListResponse memberList(Channel member, Duration timeout) throws EtcdException {
+        var method = ClusterGrpc.getMemberListMethod();
+        MemberListRequest request = MemberListRequest.getDefaultInstance();
+        try {
+            return ClientCalls.blockingUnaryCall(member, method, within(timeout), request);
+        } catch (StatusRuntimeException e) {
+            if (address.login().isEmpty() || !EtcdException.of(e).isDefinite()) {
+                throw e;
+            }
+            Channel loggedIn = withToken(member, logIn(member, address.login().get()));
+            return ClientCalls.blockingUnaryCall(loggedIn, method, within(timeout), request);
+        }
+    }
+
+    private static CallOptions within(Duration timeout) {
+        return CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Describes the endpoints that belong to another etcd cluster. Returns an empty string if there are none. */
+    public String describeStrays() {
+        return endpoints.describeStrays();
     }
 
     @Override
@@ -119,7 +233,7 @@ public final class EtcdClient implements Etcd {
                             LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
                                     .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                                     .build(),
-                            CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
+                            within(CALL_TIMEOUT),
                             LeaseKeepAliveRequest.newBuilder().setID(lease).build())
                     .next()
                     .getTTL();
@@ -163,34 +277,49 @@ public final class EtcdClient implements Etcd {
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration deadline) throws EtcdException {
         ManagedChannel member = channels.current();
         try {
-            return ClientCalls.blockingUnaryCall(
-                    authenticated(member),
-                    method,
-                    CallOptions.DEFAULT.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS),
-                    request);
+            return ClientCalls.blockingUnaryCall(authenticated(member), method, within(deadline), request);
         } catch (StatusRuntimeException e) {
             throw handleFailure(member, e);
         }
     }
 
-    /** Attaches this gateway's auth token to the channel if password authentication is configured. */
+    /**
+     * Returns the channel on which to call a member. Checks the member's cluster id first if the connection is new, and
+     * attaches this gateway's auth token if password authentication is configured.
+     */
     Channel authenticated(ManagedChannel member) throws EtcdException {
-        if (address.login().isEmpty()) {
-            return member;
+        try {
+            // A channel that is not ready is about to reconnect, and another etcd may have taken over its address.
+            if (member != checked || member.getState(false) != ConnectivityState.READY) {
+                checked = null;
+                var unused = memberList(member, CALL_TIMEOUT);
+                checked = member;
+            }
+            if (address.login().isEmpty()) {
+                return member;
+            }
+            String currentToken = token;
+            if (currentToken == null) {
+                currentToken = logIn(member, address.login().get());
+                token = currentToken;
+            }
+            return withToken(member, currentToken);
+        } catch (StatusRuntimeException e) {
+            channels.failOver(member);
+            throw EtcdException.of(e);
         }
-        String currentToken = token;
-        if (currentToken == null) {
-            currentToken = logIn(member, address.login().get());
-            token = currentToken;
-        }
+    }
+
+    private static Channel withToken(Channel member, String token) {
         Metadata headers = new Metadata();
-        headers.put(TOKEN, currentToken);
+        headers.put(TOKEN, token);
         return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** Reads the configured certificate, key and login files without contacting etcd. */
     public void checkCredentialFiles() throws EtcdException {
-        var unusedChannel = channels.current();
+        var unusedBuilder = channels.builder(new MemberAddress(
+                address.members().get(0), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         if (address.login().isPresent()) {
             var unusedLogin = readLogin(address.login().get());
         }
@@ -209,21 +338,14 @@ public final class EtcdClient implements Etcd {
         }
     }
 
-    private String logIn(ManagedChannel member, Path login) throws EtcdException {
-        try {
-            String[] parts = readLogin(login);
-            return ClientCalls.blockingUnaryCall(
-                            member,
-                            AuthGrpc.getAuthenticateMethod(),
-                            CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
-                            AuthenticateRequest.newBuilder()
-                                    .setName(parts[0])
-                                    .setPassword(parts[1])
-                                    .build())
-                    .getToken();
-        } catch (StatusRuntimeException e) {
-            throw handleFailure(member, e);
-        }
+    private static String logIn(Channel member, Path login) throws EtcdException {
+        String[] parts = readLogin(login);
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName(parts[0])
+                .setPassword(parts[1])
+                .build();
+        return ClientCalls.blockingUnaryCall(member, AuthGrpc.getAuthenticateMethod(), within(CALL_TIMEOUT), request)
+                .getToken();
     }
 
     private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {
@@ -239,7 +361,7 @@ public final class EtcdClient implements Etcd {
 
     @Override
     public void close() {
-        watches.shutdownNow();
+        List.of(watches, endpointChecks, surveys).forEach(ExecutorService::shutdownNow);
         channels.close();
     }
 }

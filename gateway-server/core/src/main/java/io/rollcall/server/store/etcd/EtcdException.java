@@ -3,6 +3,7 @@ package io.rollcall.server.store.etcd;
 import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.rollcall.server.transport.EtcdTransport;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -42,6 +43,10 @@ public final class EtcdException extends IOException {
             Status.Code.UNAUTHENTICATED,
             Status.Code.OUT_OF_RANGE,
             Status.Code.NOT_FOUND);
+
+    /** The codes of a server that is not etcd, or of a proxy that denies access. */
+    private static final Set<Status.Code> MISCONFIGURATIONS =
+            EnumSet.of(Status.Code.UNIMPLEMENTED, Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED);
 
     private enum Effect {
         NONE,
@@ -99,6 +104,24 @@ public final class EtcdException extends IOException {
     /** Returns true if etcd has reached its storage quota. The call may have taken effect anyway. */
     boolean isNoSpace() {
         return effect == Effect.POSSIBLE;
+    }
+
+    /** Returns true if the call may succeed later without a change to the configuration, or to etcd's data. */
+    public boolean isTemporary() {
+        if (isDefinite()) {
+            // etcd forgets its auth tokens when it restarts.
+            return hasCode(Status.Code.UNAUTHENTICATED)
+                    || (getCause() instanceof StatusRuntimeException failure
+                            && OVERLOADED.equals(failure.getStatus().getDescription()));
+        }
+        return mayBeInFlight()
+                && MISCONFIGURATIONS.stream().noneMatch(this::hasCode)
+                && !EtcdTransport.isTlsRejection(this);
+    }
+
+    /** Returns the same error with another description. */
+    EtcdException withMessage(String message) {
+        return new EtcdException(message, effect, Objects.requireNonNull(getCause()));
     }
 
     boolean hasCode(Status.Code code) {

@@ -45,7 +45,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
      * Adds a header that makes an etcd member cancel the watch when that member has no leader. Without the header, a
      * partitioned member would look healthy but deliver no events.
      */
-    private static final ClientInterceptor REQUIRE_LEADER = MetadataUtils.newAttachHeadersInterceptor(requireLeader());
+    static final ClientInterceptor REQUIRE_LEADER = MetadataUtils.newAttachHeadersInterceptor(requireLeader());
 
     private final EtcdClient client;
     private final EtcdChannels channels;

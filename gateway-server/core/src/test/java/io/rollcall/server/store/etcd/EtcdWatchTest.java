@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Grpc;
@@ -12,9 +13,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.StreamObserver;
+import io.rollcall.etcd.ClusterGrpc;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KVGrpc;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.MemberListRequest;
+import io.rollcall.etcd.MemberListResponse;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.ResponseHeader;
@@ -48,11 +52,15 @@ class EtcdWatchTest {
     private volatile long memberRevision = 990;
     private volatile long clusterRevision = 1_000;
     private volatile StreamObserver<WatchResponse> latestStream;
+    private volatile long clusterId = 1;
     private Server server;
     private EtcdClient client;
 
-    private static ResponseHeader at(long revision) {
-        return ResponseHeader.newBuilder().setRevision(revision).build();
+    private ResponseHeader at(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setRevision(revision)
+                .build();
     }
 
     private final class FakeWatchService extends WatchGrpc.WatchImplBase {
@@ -95,6 +103,16 @@ class EtcdWatchTest {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
             out.onNext(RangeResponse.newBuilder().setHeader(at(clusterRevision)).build());
+            out.onCompleted();
+        }
+    }
+
+    private final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
+        @Override
+        public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
+            out.onNext(MemberListResponse.newBuilder()
+                    .setHeader(ResponseHeader.newBuilder().setClusterId(1))
+                    .build());
             out.onCompleted();
         }
     }
@@ -142,6 +160,7 @@ class EtcdWatchTest {
         server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new FakeWatchService())
                 .addService(new FakeKvService())
+                .addService(new FakeClusterService())
                 .intercept(new HeaderRecorder())
                 .build()
                 .start();
@@ -189,6 +208,18 @@ class EtcdWatchTest {
         List.of(progress, backlog, progress, progress).forEach(latestStream::onNext);
         await().untilAsserted(
                         () -> assertThat(callbacks).containsExactly("changed 500", "changed 990", "progressed to 990"));
+    }
+
+    /** A load balancer can send two calls on one connection to different servers. */
+    @Test
+    void d3_responsesFromAnotherCluster_areDiscarded_evenOnACheckedConnection() {
+        listenerGate.countDown();
+        clusterId = 2;
+        assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
+                .hasMessageContaining("belongs to another etcd cluster");
+        watch(500);
+        await().until(() -> watches.get() > 1);
+        assertThat(callbacks).isEmpty();
     }
 
     @Test

@@ -1,0 +1,130 @@
+package io.rollcall.server.store.etcd;
+
+import io.rollcall.net.HostPort;
+import io.rollcall.server.transport.HostLookups;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses of the configured etcd endpoints, and their state. An address is a "stray" if it serves another etcd
+ * cluster than the one that responded first. Thread-safe; only {@link #resolve} blocks.
+ */
+final class EtcdEndpoints {
+    private final List<HostPort> configured;
+    private final Resolver resolver;
+    private volatile List<MemberAddress> addresses = List.of();
+    /** The id of the etcd cluster in use, or 0 before the first response. */
+    private long clusterId;
+
+    private final Set<MemberAddress> responsive = new HashSet<>();
+    /** The cluster id of each stray. */
+    private final Map<MemberAddress, Long> strays = new HashMap<>();
+
+    interface Resolver {
+        Resolver DNS = endpoint -> HostLookups.resolve(endpoint.host()).stream()
+                .map(found -> new InetSocketAddress(found, endpoint.port()))
+                .toList();
+
+        List<InetSocketAddress> resolve(HostPort endpoint) throws UnknownHostException;
+    }
+
+    EtcdEndpoints(List<HostPort> configured, Resolver resolver) {
+        this.configured = configured;
+        this.resolver = resolver;
+    }
+
+    /** Looks up all names. A name that cannot be resolved keeps its previous addresses. */
+    void resolve() {
+        List<MemberAddress> found = configured.stream()
+                .flatMap(endpoint -> lookUp(endpoint).stream())
+                .toList();
+        synchronized (this) {
+            // Keep the previous order, because DNS servers rotate their records, and failovers would skip addresses.
+            addresses = Stream.concat(addresses.stream().filter(found::contains), found.stream())
+                    .distinct()
+                    .toList();
+            responsive.retainAll(found);
+            strays.keySet().retainAll(found);
+        }
+    }
+
+    private List<MemberAddress> lookUp(HostPort endpoint) {
+        try {
+            return resolver.resolve(endpoint).stream()
+                    .map(socket -> new MemberAddress(endpoint, socket))
+                    .toList();
+        } catch (UnknownHostException e) {
+            // HostLookups has logged the failure.
+            List<MemberAddress> previous = addresses.stream()
+                    .filter(address -> address.endpoint().equals(endpoint))
+                    .toList();
+            return previous.isEmpty() ? List.of(MemberAddress.unresolved(endpoint)) : previous;
+        }
+    }
+
+    /** Returns the addresses, or an empty list before the first call of {@link #resolve}. */
+    List<MemberAddress> all() {
+        return addresses;
+    }
+
+    /**
+     * Returns the next address in rotation. Prefers those that have responded, and returns a stray only if there is no
+     * other address.
+     */
+    synchronized MemberAddress next(@Nullable MemberAddress previous) {
+        List<MemberAddress> order = new ArrayList<>(addresses);
+        Collections.rotate(order, -(order.indexOf(previous) + 1));
+        order.sort(Comparator.comparing((MemberAddress address) -> strays.containsKey(address))
+                .thenComparing(address -> address.socket().isUnresolved())
+                .thenComparing(address -> !responsive.contains(address)));
+        return order.get(0);
+    }
+
+    /**
+     * Records a response, and returns false if the address is a stray.
+     *
+     * @param id the cluster id in the response, or 0 if there is none, as in some responses of etcd's gRPC proxy
+     */
+    synchronized boolean responded(MemberAddress address, long id) {
+        if (clusterId == 0) {
+            clusterId = id;
+        }
+        if (id != 0 && id != clusterId) {
+            responsive.remove(address);
+            strays.put(address, id);
+            return false;
+        }
+        strays.remove(address);
+        responsive.add(address);
+        return true;
+    }
+
+    /** Records that a call to the address has failed. */
+    synchronized void failed(MemberAddress address) {
+        responsive.remove(address);
+    }
+
+    /** Records that no etcd is running at the address, so that a stray that was shut down is no longer reported. */
+    synchronized void foundDown(MemberAddress address) {
+        responsive.remove(address);
+        strays.remove(address);
+    }
+
+    /** Describes the strays for the operator. Returns an empty string if there are none. */
+    synchronized String describeStrays() {
+        return strays.isEmpty()
+                ? ""
+                : "this gateway uses etcd cluster " + Long.toHexString(clusterId) + ", but "
+                        + EndpointSurvey.describe(strays);
+    }
+}
