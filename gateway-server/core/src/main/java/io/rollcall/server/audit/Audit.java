@@ -68,6 +68,7 @@ public final class Audit implements AutoCloseable {
     private final AccessAudit access;
     private final RosterAudit roster;
     private final Clock clock;
+    private final FlushMonitor flushes = new FlushMonitor(WRITE_TIMEOUT);
     private final SharedTimer writer = new SharedTimer("audit-writer");
     private final SharedTimer changeWriter = new SharedTimer("audit-changes");
     private final SharedTimer maintenance = new SharedTimer("audit-maintenance");
@@ -141,7 +142,7 @@ public final class Audit implements AutoCloseable {
     }
 
     private void startThreads() {
-        repeat(writer, FLUSH_PERIOD, trail::flushIfDue);
+        repeat(writer, FLUSH_PERIOD, () -> flushes.run(trail::flushIfDue));
         repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
         repeat(maintenance, CHECKPOINT_PERIOD, () -> maintain(checkpoints::writeIfChanged));
         if (stream != null) {
@@ -203,8 +204,17 @@ public final class Audit implements AutoCloseable {
         return changes;
     }
 
-    /** Like {@link #changes}, but a write that takes more than five seconds fails, and marks the log as unwritable. */
-    public AuditSink timeLimitedChanges() {
+    /**
+     * Starts to mark the log as unwritable whenever a write takes more than five seconds. Call this method only once.
+     *
+     * @return a replacement for {@link #changes} whose writes fail after that time
+     */
+    public AuditSink limitWriteTime() {
+        repeat(changeWriter, FlushMonitor.CHECK_INTERVAL, () -> {
+            if (flushes.check()) {
+                trail.failed(TimeLimitedAuditSink.timedOut(WRITE_TIMEOUT));
+            }
+        });
         return new TimeLimitedAuditSink(changes, changeWriter, WRITE_TIMEOUT, trail::failed);
     }
 

@@ -44,7 +44,7 @@ public final class TimeLimitedAuditSink implements AuditSink {
         requireIdle();
         if (!completesInTime(() -> delegate.recordIntent(outcomes))) {
             var unused = start(delegate::retract);
-            throw timedOut();
+            throw timedOut(timeout);
         }
     }
 
@@ -66,13 +66,13 @@ public final class TimeLimitedAuditSink implements AuditSink {
     public void probe() throws IOException {
         requireIdle();
         if (!completesInTime(delegate::probe)) {
-            throw timedOut();
+            throw timedOut(timeout);
         }
     }
 
     private void requireIdle() throws IOException {
         if (!lastWrite.isDone()) {
-            throw timedOut();
+            throw timedOut(timeout);
         }
     }
 
@@ -82,7 +82,7 @@ public final class TimeLimitedAuditSink implements AuditSink {
         try {
             failure = Objects.requireNonNull(Uninterruptibles.getUninterruptibly(start(write), timeout));
         } catch (TimeoutException e) {
-            onTimeout.accept(timedOut());
+            onTimeout.accept(timedOut(timeout));
             return false;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
@@ -101,7 +101,7 @@ public final class TimeLimitedAuditSink implements AuditSink {
         return failure;
     }
 
-    private IOException timedOut() {
+    static IOException timedOut(Duration timeout) {
         return new IOException("a write to the audit log has not completed within " + timeout.toSeconds()
                 + " s; check the disk that holds the data directory");
     }

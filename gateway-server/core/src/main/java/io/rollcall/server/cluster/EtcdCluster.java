@@ -70,6 +70,7 @@ final class EtcdCluster implements Cluster {
     private final Ticker ticker;
     private final Closer resources;
     private final Audit audit;
+    private final AuditSink auditSink;
     private final EtcdStore store;
     private final EtcdConsoleStore consoleStore;
     private final MemberPublisher publisher;
@@ -99,6 +100,7 @@ final class EtcdCluster implements Cluster {
         audit = Audit.open(
                 dataDir, Optional.empty(), AuditSettings.from(config), clock, ticker, Version.current(), alarms);
         resources.register(audit::close);
+        auditSink = audit.limitWriteTime();
         SecureRandom random = new SecureRandom();
         SeenRevision seen = SeenRevision.in(dataDir, random);
         String self = seen.gateway();
@@ -197,7 +199,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public AuditSink auditSink() {
-        return audit.timeLimitedChanges();
+        return auditSink;
     }
 
     @Override

@@ -242,6 +242,19 @@ class UnfitGatewayIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aHangingDisk_isNoticedWithoutAChange() throws Exception {
+        try (InProcessGateway a = gateway("a", complete, PEER_PORT).start();
+                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+                AutoCloseable hang = a.hangAuditLog();
+                MemberChannel reader = node(a, 1)) {
+            assertThat(listed(reader)).as("the new connection is audited").isEmpty();
+            b.awaitTakeover(Instant.EPOCH);
+            a.awaitReadiness(503);
+        }
+    }
+
     private static void assertForwardsButIsNotReady(RunningGateway unfit, MemberChannel node2) throws Exception {
         registerEventually(node2, 2, 22);
         assertThat(heartbeat(node2, 2, 22).getStatus()).isEqualTo("acknowledged");
