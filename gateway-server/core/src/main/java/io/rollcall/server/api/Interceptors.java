@@ -9,7 +9,6 @@ import static io.rollcall.server.api.Interceptors.Scope.STANDARD_SERVICES;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.rollcall.peer.PeerConsoleServiceGrpc;
 import io.rollcall.server.auth.Auth;
 import io.rollcall.server.auth.access.AccessInterceptor;
 import io.rollcall.server.auth.access.MethodPermissions;
@@ -28,7 +27,6 @@ import io.rollcall.server.limits.admission.AdmissionInterceptor;
 import io.rollcall.server.limits.admission.MethodTraffic;
 import io.rollcall.server.limits.admission.StandardServicesInterceptor;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.v1.GatewayServiceGrpc;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +79,7 @@ public final class Interceptors {
         add(new SubjectInterceptor(permissions), GATEWAY_SERVICE, FORWARDED_WRITES);
         forwarding.awaitOwner(connections::requireStillValid).ifPresent(step -> add(step, GATEWAY_SERVICE));
         forwarding.forwardWrites(new MethodTraffic()::isWrite).ifPresent(step -> add(step, GATEWAY_SERVICE));
-        add(new OwnerRevisionInterceptor(registry, GatewayServiceGrpc.SERVICE_NAME), FORWARDED_WRITES);
-        add(new OwnerRevisionInterceptor(registry, PeerConsoleServiceGrpc.SERVICE_NAME), PEER_PORT);
+        add(new OwnerRevisionInterceptor(registry), FORWARDED_WRITES);
     }
 
     private void add(ServerInterceptor interceptor, Scope... scopes) {

@@ -24,17 +24,16 @@ import org.jspecify.annotations.Nullable;
  * Adds the namespace's revision to the trailers of a forwarded write or console action, so that the forwarding gateway
  * can wait for that revision without parsing the reply (R1). A refusal also gets the revision, because it may reveal a
  * change, such as the end of a session.
+ *
+ * <p>Attach this interceptor to a service. The interceptors of a port receive requests that are not parsed yet.
  */
 public final class OwnerRevisionInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> REVISION =
             Metadata.Key.of("rollcall-revision-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     private final Registry registry;
-    private final String service;
 
-    /** @param service the full name of the gRPC service whose calls get the revision */
-    public OwnerRevisionInterceptor(Registry registry, String service) {
-        this.service = service;
+    public OwnerRevisionInterceptor(Registry registry) {
         this.registry = registry;
     }
 
@@ -47,9 +46,6 @@ public final class OwnerRevisionInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (!service.equals(call.getMethodDescriptor().getServiceName())) {
-            return next.startCall(call, headers);
-        }
         StampedCall<Q, R> stamped = new StampedCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(stamped, headers)) {
             @Override

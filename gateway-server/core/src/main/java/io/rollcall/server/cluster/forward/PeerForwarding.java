@@ -3,6 +3,7 @@ package io.rollcall.server.cluster.forward;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
@@ -123,7 +124,8 @@ public final class PeerForwarding implements Forwarding {
                         writes,
                         new ForwardedHeartbeatService(registry, leases, renewer, healthyHeartbeatAge, threads.lists)
                                 .bindService(),
-                        new ForwardedActionService(actions).bindService(),
+                        ServerInterceptors.intercept(
+                                new ForwardedActionService(actions), new OwnerRevisionInterceptor(registry)),
                         replicas.bindService()));
         threads.repeat(this::checkPeers, PEER_CHECK_INTERVAL);
         threads.repeat(this::pollHeartbeatAges, HEARTBEAT_AGE_POLL_INTERVAL);
